@@ -16,8 +16,8 @@ from sqlalchemy.orm import Session
 
 from machine import format_duration, progress, table
 from micro_projects import registry
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import DueWork
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.server.supervisor import GARBAGE
 from micro_projects.web import transactions
 from support import rundir, year
@@ -58,7 +58,7 @@ class LockTimer(LockTimes):
         self._ends: list[tuple[float, float]] = []
         self._away = False
         self._inner = transactions.write_transaction
-        self._row, journal._build_entry_values = journal._build_entry_values, self.row
+        self._row, audit_trail._build_entry_values = audit_trail._build_entry_values, self.row
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
         transactions.write_transaction = self.write_transaction
@@ -112,10 +112,14 @@ def print_report(watch: LockTimes, why: Mapping[str, str] | None = None) -> None
     """How many acts were over the target, and the longest kinds; `why` it is so, where that is known."""
     every = [seconds for times in watch.held.values() for seconds in times]
     over = sum(seconds > TARGET for seconds in every)
-    figures = f"{format_duration(min(every))} / {format_duration(statistics.median(every))} / {format_duration(max(every))}"
+    figures = (
+        f"{format_duration(min(every))} / "
+        f"{format_duration(statistics.median(every))} / {format_duration(max(every))}"
+    )
     print(
         f"{len(every)} writes of {len(watch.held)} kinds held the lock {figures}; "
-        f"{1 - over / len(every):.1%} under {format_duration(TARGET)}, {sum(duration > IMPORT_TARGET for duration in every)} over "
+        f"{1 - over / len(every):.1%} under {format_duration(TARGET)}, "
+        f"{sum(duration > IMPORT_TARGET for duration in every)} over "
         f"{format_duration(IMPORT_TARGET)}.\n"
     )
     worst = sorted(watch.held.items(), key=lambda kind: max(kind[1]), reverse=True)[:TOP]

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 
 from micro_projects.db.types import UtcDateTime
-from micro_projects.disclosure.log.disclosing import part_hash
+from micro_projects.disclosure.log.writer import part_hash
 from micro_projects.extensions import Base
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle

@@ -28,7 +28,7 @@ from pages import READER, application
 
 from machine import format_duration, measure, progress, table
 from micro_projects.community.people.roll import search
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.ops import backup, doctor, sqlite_to_postgresql
@@ -136,7 +136,7 @@ def measure_scheduler_and_search(app: Flask) -> Iterator[tuple[str, str]]:
         measure_queries_and_cpu(lambda: (app.extensions.pop("nothing_due"), tick(app))),
     )
     with app.app_context():
-        place = places.community(COMMUNITY).id
+        place = place_queries.community(COMMUNITY).id
         yield f"“{TYPED}” found on the roll", measure_queries_and_cpu(lambda: search.search(place, TYPED))
 
 

@@ -11,12 +11,12 @@ from flask import Flask
 from founded import Founded, founded_application
 
 from machine import format_duration, progress, table
-from micro_projects.cycles import actions as cycles
+from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import again
-from micro_projects.disclosure.facts import own_parts
-from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log import writer
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -72,7 +72,7 @@ def fill(app: Flask, size: int) -> None:
     for start in range(0, size, AT_ONCE):
         with begin_write() as now:
             for _n in range(start, min(start + AT_ONCE, size)):
-                disclosing.disclose(
+                writer.disclose(
                     "deliberation.agenda_opinion",
                     build_message("对%(year)d年周期的议题提出意见。", year=2026),
                     place_id=cycle.place_id,
@@ -80,7 +80,11 @@ def fill(app: Flask, size: int) -> None:
                     at=now,
                     ref=cycle.ref,
                     code=cycle.code,
-                    facts={"cycle": cycle.code, "silent": False, "text": own_parts.mark_user_text(COMMENT)},
+                    facts={
+                        "cycle": cycle.code,
+                        "silent": False,
+                        "text": redactable_parts.mark_user_text(COMMENT),
+                    },
                 )
 
 
@@ -96,11 +100,11 @@ def _cycle(app: Flask) -> Cycle:
     }
     by = known.actor("moderator", clock.now())
     with begin_write() as now:
-        cycle = cycles.plan(by, known.place(), 2026, Ruleset(), dates, now)
+        cycle = cycle_actions.plan(by, known.place(), 2026, Ruleset(), dates, now)
     with begin_write() as now:
-        cycles.apply_council_decision(cycle.id, True, by, now)
+        cycle_actions.apply_council_decision(cycle.id, True, by, now)
     with begin_write() as now:
-        cycles.open_cycle(known.actor("officer", now), cycle, now)
+        cycle_actions.open_cycle(known.actor("officer", now), cycle, now)
     return cycle
 
 

@@ -24,8 +24,8 @@ from roll import people
 from sqlalchemy import select, text
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import clue_rules, clues, renewal_actions, renewing
-from micro_projects.community.places import queries as places
+from micro_projects.community.people.roll import blind_index, blind_index_rules, import_actions, importer
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -143,10 +143,10 @@ def backdate_roles_and_roll(connection: sqlite3.Connection, past: Path) -> None:
 
 def import_roll(size: Size) -> None:
     """Everybody else, as a file brings them."""
-    place = places.community(COMMUNITY)
+    place = place_queries.community(COMMUNITY)
     lines = people(size.people, 1_000)
-    renewing.run_import(
-        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
+    importer.run_import(
+        CLOCK_ACTOR, place, lines, import_actions.renew, leave=False, arrivals=lambda _: False
     )
     db.session.remove()
 
@@ -213,13 +213,15 @@ def vote(size: Size) -> None:
 
 def collect_search_terms() -> dict[int, str]:
     """Every clue by which somebody on the community's roll is found half typed, by its mark there."""
-    place, found = places.community(COMMUNITY), {}
+    place, found = place_queries.community(COMMUNITY), {}
     entries = db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id)).all()
     for some in (entries[start : start + 500] for start in range(0, len(entries), 500)):
-        secrets = clues.decrypt_search_fields([entry.person_id for entry in some])
+        secrets = blind_index.decrypt_search_fields([entry.person_id for entry in some])
         for entry in some:
-            for clue in clue_rules.clues(clues.build_searchable_details(entry, secrets[entry.person_id])):
-                found[clues.mark(place.id, clue)] = clue
+            for clue in blind_index_rules.clues(
+                blind_index.build_searchable_details(entry, secrets[entry.person_id])
+            ):
+                found[blind_index.mark(place.id, clue)] = clue
     return found
 
 
@@ -266,7 +268,7 @@ def copy_blind_index(connection: sqlite3.Connection, more: int, words: dict[int,
     """Keyed by the community, each clue has another mark in each."""
     (first,) = connection.execute("SELECT id FROM model.place WHERE code = ?", (COMMUNITY,)).fetchone()
     connection.execute("CREATE TEMP TABLE marked (old INTEGER PRIMARY KEY, new INTEGER)")
-    marks = ((old, clues.mark(first + more, clue)) for old, clue in sorted(words.items()))
+    marks = ((old, blind_index.mark(first + more, clue)) for old, clue in sorted(words.items()))
     connection.executemany("INSERT INTO marked VALUES (?, ?)", marks)
     connection.execute(
         "INSERT INTO roll_clue (place_id, mark, entry_id) SELECT place_id + :more, new, entry_id + :more "

@@ -14,36 +14,36 @@ from large_plays import PROJECTS, cast, community, skip_blind_indexing
 from sqlalchemy import insert, select
 from tables import make_map_file
 
-from micro_projects.community.delivery import paper, sending
-from micro_projects.community.delivery.models import Announcement
-from micro_projects.community.letters.models import Follow
-from micro_projects.community.people import actions as people
-from micro_projects.community.people.activation import actions as activation
+from micro_projects.community.inbox.models import Follow
+from micro_projects.community.messaging import notice_slips, sending
+from micro_projects.community.messaging.models import Announcement
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation import message_actions
-from micro_projects.community.people.activation import queries as waiting
-from micro_projects.community.people.activation import rules as slips
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.models import RollEntry, SignInAttempt
-from micro_projects.community.places import actions as places
+from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import map_actions, map_rules
-from micro_projects.deliberation.viewpoints.arguments import actions as arguments
+from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark
 from micro_projects.demo.founding import again
-from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections import deciding
+from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor, OnRoll
-from micro_projects.neighbourhood.lists import actions as lists
-from micro_projects.neighbourhood.lists.rules import MOST_LINES
-from micro_projects.neighbourhood.lists.table import Entry
+from micro_projects.neighbourhood.duty_lists import actions as duty_list_actions
+from micro_projects.neighbourhood.duty_lists.rules import MOST_LINES
+from micro_projects.neighbourhood.duty_lists.table import Entry
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.server.scheduler import tick
-from micro_projects.voting.codes import actions as codes
-from micro_projects.voting.codes import queries as letters
+from micro_projects.voting.codes import actions as code_actions
+from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 from micro_projects.voting.counting.file_count import count_file
-from micro_projects.voting.opening import import_actions, import_chain
+from micro_projects.voting.round_import import actions, batches
 from micro_projects.web.models import SentForm
 from micro_projects.web.transactions import begin_form_write, begin_write
 from support import boards
@@ -75,14 +75,16 @@ def play_reaching(watch: LockTimer) -> None:
     with community(watch) as story, boards.auto_posting():
         worker, place = story.actor("worker1"), again().place()
         for _ in range(TIMES):
-            issued = activation.generate_codes(
+            issued = activation_actions.generate_codes(
                 [
                     resident.person_id
-                    for resident in waiting.residents(place.id, story.clock.now(), slips.MOST)
+                    for resident in activation_queries.residents(
+                        place.id, story.clock.now(), activation_rules.MOST
+                    )
                 ]
             )
             with begin_write() as now:
-                activation.issue(worker, place, issued, now)
+                activation_actions.issue(worker, place, issued, now)
         with sms_enabled(story):
             for some in message_actions.batch_waiting_residents(place, story.clock.now())[:TIMES]:
                 with begin_write() as now:
@@ -99,16 +101,16 @@ def play_reaching(watch: LockTimer) -> None:
             deliver(story)
         began = db.session.scalars(select(Announcement).where(Announcement.but != "")).one()
         for _ in range(TIMES):
-            doors = paper.list_next_recipients(began)
+            doors = notice_slips.list_next_recipients(began)
             with begin_write() as now:
-                paper.record_printed(worker, place, began, doors, now)
-            to = letters.to_print(story.round.id, None, MOST_LETTERS)
+                notice_slips.record_printed(worker, place, began, doors, now)
+            to = code_queries.to_print(story.round.id, None, MOST_LETTERS)
             round_, issued = (
                 story.round,
                 {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in to},
             )
             with begin_write() as now:
-                codes.issue(worker, round_, issued, now)
+                code_actions.issue(worker, round_, issued, now)
 
 
 def play_followed(watch: LockTimer) -> None:
@@ -146,16 +148,18 @@ def play_tables(watch: LockTimer) -> None:
     with community(watch, 0) as story:
         worker, place = story.actor("worker1"), again().place()
         counted = count_file(generate_pb_file(PUBLISHED, 4 * PROJECTS, "greedy").encode())
-        import_chain.import_round(worker, place, counted, import_actions.prepare_import(counted))
+        batches.import_round(worker, place, counted, actions.prepare_import(counted))
         days = [date(2030, 1, 1) + timedelta(days=n) for n in range(10_000)]
-        lines = [places.DayLine(on, on.weekday() < 5 and on.day > 1, "节", "通知", False) for on in days]
+        lines = [
+            place_actions.DayLine(on, on.weekday() < 5 and on.day > 1, "节", "通知", False) for on in days
+        ]
         with begin_write() as now:
-            places.import_calendar(story.actor("admin"), lines, now)
+            place_actions.import_calendar(story.actor("admin"), lines, now)
         services = [
             Entry(f"服务{n}", LONG_TEXT[n:][:100], whom="居民", how="到窗口") for n in range(MOST_LINES)
         ]
         with begin_write() as now:
-            lists.publish(worker, place, "services", services, now)
+            duty_list_actions.publish(worker, place, "services", services, now)
         tick(story.app)
         outlines = map_rules.read(make_map_file(300), map_rules.codes_in(make_map_file(300)))
         with begin_write() as now:
@@ -176,7 +180,7 @@ def play_forgetting(watch: LockTimer) -> None:
         with story.app.test_request_context(method="POST", data={"once": "1"}), begin_form_write():
             pass
         with begin_write() as now:
-            people.record_attempts([os.urandom(32)], now)
+            people_actions.record_attempts([os.urandom(32)], now)
         tick(story.app)
 
 
@@ -189,7 +193,7 @@ def play_arguing(watch: LockTimer) -> None:
         there = db.session.scalars(select(RollEntry).order_by(RollEntry.id.desc()).limit(3 * FOLLOWERS)).all()
         for n in range(ARGUMENTS):
             with begin_write() as now:
-                arguments.write(
+                argument_actions.write(
                     story.actor(f"resident{n + 1:02d}"), proposal, "for", f"理由{LONG_TEXT[n]}", now
                 )
         with watch.away(), begin_write():
@@ -203,7 +207,7 @@ def play_arguing(watch: LockTimer) -> None:
         for n in range(TIMES):
             by = story.actor(f"resident{n + 1:02d}")
             with begin_write() as now:
-                arguments.rate_argument(by, proposal, ARGUMENTS, True, now)
+                argument_actions.rate_argument(by, proposal, ARGUMENTS, True, now)
 
 
 def play_objecting(watch: LockTimer) -> None:
@@ -218,12 +222,14 @@ def play_objecting(watch: LockTimer) -> None:
         ).all():
             by = Actor(entry.person_id, "居民", (), (OnRoll(entry.id, place.id, place.path),))
             with begin_write() as now:
-                objections.file_objection(
-                    by, notice, objections.ObjectionInput(proposal.ref, LONG_TEXT[:100]), now
+                objection_actions.file_objection(
+                    by, notice, objection_actions.ObjectionInput(proposal.ref, LONG_TEXT[:100]), now
                 )
         with begin_write() as now:
-            deciding.acknowledge_together(officer, db.session.scalars(select(Objection)).all(), now)
+            objection_decision_actions.acknowledge_together(
+                officer, db.session.scalars(select(Objection)).all(), now
+            )
         with begin_write() as now:
-            deciding.decide_together(
+            objection_decision_actions.decide_together(
                 officer, db.session.scalars(select(Objection)).all(), "rejected", LONG_TEXT, now
             )

@@ -17,19 +17,19 @@ from large_plays import (
 )
 from sqlalchemy import select
 
-from makers.oversight import SupervisionScenario
-from makers.troubles import Neighbourhood, insert_request_copies
+from builders.oversight import SupervisionScenario
+from builders.problem_reports import Neighbourhood, insert_request_copies
 from micro_projects.community.people.models import RollEntry
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections import deciding
+from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import decision_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.oversight.models import Consent
-from micro_projects.voting.results import actions as results
+from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import boards
@@ -44,8 +44,8 @@ def file_and_uphold_objection(
 ) -> None:
     """Somebody objects to one thing of a notice, or to its procedure, and is right."""
     with begin_write() as now:
-        objection = objections.file_objection(
-            story.actor("resident02"), notice, objections.ObjectionInput(against, "没有按规定办"), now
+        objection = objection_actions.file_objection(
+            story.actor("resident02"), notice, objection_actions.ObjectionInput(against, "没有按规定办"), now
         )
     by = next(
         officer
@@ -53,15 +53,15 @@ def file_and_uphold_objection(
         if officer.id == objection.handler_id
     )
     with begin_write() as now:
-        deciding.acknowledge(by, objection, now)
+        decision_actions.acknowledge(by, objection, now)
     with begin_write() as now:
-        deciding.decide(by, objection, outcome, "属实。", now)
+        decision_actions.decide(by, objection, outcome, "属实。", now)
     story.to(story.clock.now())
 
 
 def newest(proposals: Sequence[Proposal], kind: str) -> Notice:
     """The notice of that kind about them."""
-    found = notices.newest(proposals[0].id, kind)
+    found = log_queries.newest(proposals[0].id, kind)
     assert found is not None
     return found[0]
 
@@ -107,7 +107,7 @@ def play_tie(watch: LockTimer) -> None:
         story.to(draw.number_due_at)
         for by in map(story.actor, ("moderator", "affairs")):
             with begin_write() as now:
-                lots.enter_number(by, draw, "042", now)
+                random_draws.enter_number(by, draw, "042", now)
         story.to(story.clock.now())
         assert story.round.state == "counted"
 
@@ -126,7 +126,7 @@ def play_few(watch: LockTimer) -> None:
         story.close()  # it was extended once
         for proposal in proposals:
             with begin_write() as now:
-                results.resolve_one(story.actor("moderator"), proposal.id, True, now)
+                result_actions.resolve_one(story.actor("moderator"), proposal.id, True, now)
         story.to(story.clock.now())
         assert story.round.state == "adopted"
 

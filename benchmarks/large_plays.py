@@ -13,44 +13,44 @@ from founded import founded_application
 from roll import people
 from sqlalchemy import func, insert, select, update
 
-from makers.bank import NUMBERS, Bank, Entry, csv_of, name
-from makers.conditions import give_opinions
-from makers.council import Council
-from micro_projects.community.people import account_file_actions
-from micro_projects.community.people.account_file import RoleLine, split_into_batches
+from builders.bank import NUMBERS, Bank, Entry, csv_of, name
+from builders.conditions import give_opinions
+from builders.council import Council
+from micro_projects.community.people import staff_import_actions
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import renewal_actions, renewing
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.deliberation.council.convening import actions as convening
-from micro_projects.deliberation.forums import actions as forums
+from micro_projects.community.people.roll import import_actions, importer
+from micro_projects.community.people.staff_import import RoleLine, split_into_batches
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.forums import actions as forum_actions
 from micro_projects.deliberation.forums import draw_actions
-from micro_projects.deliberation.viewpoints import actions as viewpoints
+from micro_projects.deliberation.viewpoints import actions as viewpoint_actions
 from micro_projects.deliberation.viewpoints.models import Participant, Stance, Statement
 from micro_projects.demo import year as demo_year
 from micro_projects.demo.founding import again
-from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.bank.models import BankMatch
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.statements import explain_actions, explain_queries
 from micro_projects.extensions import db
-from micro_projects.founding import actions as founding
-from micro_projects.founding.plan import ListedPerson, Member, NewPlace, Office, Plan
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
+from micro_projects.onboarding import actions as onboarding_actions
+from micro_projects.onboarding.plan import ListedPerson, Member, NewPlace, Office, Plan
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.entry import actions as entry_actions
-from micro_projects.voting.entry import upload
+from micro_projects.voting.double_entry import actions as double_entry_actions
+from micro_projects.voting.double_entry import upload
 from micro_projects.voting.paper.models import PaperStub
 from micro_projects.voting.paper.rules import IN_AN_ORDER
-from micro_projects.voting.results import actions as results
+from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, SealedBallot
 from micro_projects.voting.rounds.rules import GROUNDS
-from micro_projects.voting.samples import actions as samples
+from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.web.transactions import begin_write
 from support import papers, rundir
 from support.boards import AUTO_POSTING
@@ -85,8 +85,8 @@ def community(watch: LockTimer, people_: int = PEOPLE) -> Iterator[VotingScenari
 def put_on_roll(more: int) -> None:
     """So many people, in the first community."""
     place, lines = again().place(), people(more, 1_000)
-    renewing.run_import(
-        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
+    importer.run_import(
+        CLOCK_ACTOR, place, lines, import_actions.renew, leave=False, arrivals=lambda _: False
     )
 
 
@@ -163,12 +163,12 @@ def play_round(watch: LockTimer) -> None:
             round_ = story.round
             good = upload.check(round_, worker.id, table.encode()).good
             with begin_write() as now:
-                entry_actions.enter_file(worker, round_, good, now)
+                double_entry_actions.enter_file(worker, round_, good, now)
         papers.finish(story, PAPER)
         assert story.close().ballots == BALLOTS + PAPER
-        marks = samples.marks(story.round)
+        marks = sample_actions.marks(story.round)
         with begin_write() as now:
-            samples.draw(story.actor("auditor"), story.round, 20, now, marks)
+            sample_actions.draw(story.actor("auditor"), story.round, 20, now, marks)
         story.adopt()
 
 
@@ -178,7 +178,7 @@ def play_void(watch: LockTimer) -> None:
         open_round_and_cast(watch, story)
         moderator, round_ = story.actor("moderator"), story.round
         with begin_write() as now:
-            results.void(moderator, round_, next(iter(GROUNDS)), now)
+            result_actions.void(moderator, round_, next(iter(GROUNDS)), now)
         tick(story.app)
         assert not queries.sealed_count(round_.id)
 
@@ -195,9 +195,9 @@ def play_end(watch: LockTimer) -> None:
         cycle, more = story.cycle, True
         while more:
             with begin_write() as now:
-                more = any(cycle_hooks.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
+                more = any(cycle_hookspecs.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
         with begin_write() as now:
-            cycle_hooks.cycle_ended.emit(cycle, CLOCK_ACTOR, now)
+            cycle_hookspecs.cycle_ended.emit(cycle, CLOCK_ACTOR, now)
 
 
 def play_conversation(watch: LockTimer) -> None:
@@ -206,7 +206,7 @@ def play_conversation(watch: LockTimer) -> None:
         place, drawn = story.founded.place(), random.Random(1)
         with watch.away(), begin_write() as now:
             seeds, period = [f"第{n}个说法是这样的。" for n in range(8)], (now, now + timedelta(days=10))
-            talk = viewpoints.open_conversation(
+            talk = viewpoint_actions.open_conversation(
                 story.actor("moderator"), place, "电动车能不能进楼道？", "", period, seeds, now
             )
             common = {"conversation_id": talk.id}
@@ -249,7 +249,7 @@ def play_staff(watch: LockTimer) -> None:
         lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
         for turn in split_into_batches(lines):
             with begin_write() as now:
-                account_file_actions.import_roles(CLOCK_ACTOR, turn, {}, now)
+                staff_import_actions.import_roles(CLOCK_ACTOR, turn, {}, now)
 
 
 def play_council(watch: LockTimer) -> None:
@@ -266,7 +266,7 @@ def play_council(watch: LockTimer) -> None:
                 give_opinions(story.actor("officer"), proposal, proposal.estimate, now)
         council = Council(story.app, story.clock, story.founded)
         for forgotten in (True, False):
-            convening.due_motions(story.founded.place().id, story.clock.now())  # as its view does
+            convening_actions.due_motions(story.founded.place().id, story.clock.now())  # as its view does
             council.convene()
             council.open(21)
             story.pass_days(2 * forgotten)
@@ -292,7 +292,7 @@ def play_forum(watch: LockTimer) -> None:
     """A forum whose participants are drawn from the whole roll; they stay silent, and others are asked."""
     with community(watch) as story:
         soon = story.clock.now() + timedelta(hours=1)
-        plan = forums.Plan(
+        plan = forum_actions.Plan(
             form="talk",
             topic="楼道堆物怎么办",
             starts_at=soon + timedelta(days=10),
@@ -305,7 +305,7 @@ def play_forum(watch: LockTimer) -> None:
             dimensions=("grid", "age", "sex"),
         )
         with begin_write() as now:
-            forum = forums.call(story.actor("worker1"), story.founded.place(), plan, now)
+            forum = forum_actions.call(story.actor("worker1"), story.founded.place(), plan, now)
         ahead = draw_actions.snapshot_roll(forum)
         with begin_write() as now:
             draw = draw_actions.prepare(
@@ -314,7 +314,9 @@ def play_forum(watch: LockTimer) -> None:
         story.clock.move_to(soon)
         for login in ("worker1", "moderator"):
             with begin_write() as now:
-                lots.enter_number(story.actor(login), db.session.get_one(RandomDraw, draw.id), "47110", now)
+                random_draws.enter_number(
+                    story.actor(login), db.session.get_one(RandomDraw, draw.id), "47110", now
+                )
         tick(story.app)
         story.pass_days(4)
 
@@ -388,8 +390,8 @@ def play_founding(watch: LockTimer) -> None:
         empty.app.app_context(),
     ):
         with begin_write() as now:
-            result = founding.set_up_district(first, now)
-        founding.add_rest(rest, result.administrator)
+            result = onboarding_actions.set_up_district(first, now)
+        onboarding_actions.add_rest(rest, result.administrator)
 
 
 def play_year(watch: LockTimer) -> None:

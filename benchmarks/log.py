@@ -19,11 +19,11 @@ from flask import Flask
 from founded import Founded, founded_application
 
 from machine import Times, durable_write, format_duration, measure, measure_alternately, progress, table
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.compat.legacy import disclosure
-from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log import writer
 from micro_projects.disclosure.notices import page_queries
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -135,9 +135,9 @@ def _entries(like: bytes, first: int, size: int) -> Iterator[bytes]:
 
 def append(app: Flask) -> None:
     """One disclosure, as the last statement of an act."""
-    place = places.place("QH")
+    place = place_queries.place("QH")
     with begin_write() as now:
-        disclosing.disclose(
+        writer.disclose(
             "cycle.ended",
             build_message("年度结束"),
             place_id=place.id,
@@ -185,7 +185,7 @@ def measure_append(app: Flask, home: Path) -> list[list[object]]:
 def measure_reads(app: Flask) -> list[list[object]]:
     """Proofs out of stored nodes, and what a stranger's program asks for over its own pages."""
     chance = Random(6962)
-    newest = log_queries.head()
+    newest = signing_queries.head()
     assert newest is not None
     log, size = newest.id, newest.signed
     root = disclosure.root(log, size)
@@ -262,7 +262,7 @@ def _latency(app: Flask) -> float:
     append(app)
     began = time.perf_counter()
     while True:
-        newest = log_queries.head()
+        newest = signing_queries.head()
         db.session.rollback()
         if newest is not None and newest.signed == newest.size:
             return time.perf_counter() - began

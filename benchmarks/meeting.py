@@ -205,8 +205,8 @@ def _serve(folder: Path, url: str) -> None:
     from playwright.sync_api import sync_playwright
     from werkzeug.serving import make_server
 
+    from builders.council import Council
     from config import from_environment
-    from makers.council import Council
     from micro_projects.app import create_app
     from micro_projects.demo.founding import again
     from micro_projects.kernel.clock import ManualClock

@@ -122,7 +122,8 @@ def print_report(pages: list[Page], missing: list[str], runs: int) -> None:
     over = sum(ratio > TARGET for ratio in ratios)
     print(
         f"{len(pages)} pages of the demo on SQLite, in process, each the median of {runs} requests after a warm-up. "
-        f"Mean CPU: {format_duration(before)} in the other checkout, {format_duration(now)} here, {now / before:.2f} ×. Ratio per page "
+        f"Mean CPU: {format_duration(before)} in the other checkout, "
+        f"{format_duration(now)} here, {now / before:.2f} ×. Ratio per page "
         f"(least / median / most): {min(ratios):.2f} / {statistics.median(ratios):.2f} / {max(ratios):.2f}; "
         f"{over} over the target of {TARGET} ×.\n"
     )

@@ -25,7 +25,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.listing.queries import derived
-from support import ballot, engines, quick, rundir, year
+from support import ballot, engines, rundir, speedups, year
 from support.databases import Databases
 from support.founded import PASSWORD
 from support.routes import addresses
@@ -267,7 +267,7 @@ def main() -> None:
 def measure_growth() -> None:
     """A year played through the pages, then copies of its first proposal in bulk."""
     folder = rundir.make()
-    quick.share_template_bytecode(
+    speedups.share_template_bytecode(
         folder / "templates"
     )  # compiling belongs to the warm-up: once for all applications
     try:

@@ -13,7 +13,7 @@ from similar import RUNS, application, in_bulk, random_title_and_problem
 from sqlalchemy import insert, select
 
 from machine import progress, table
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.extensions import db

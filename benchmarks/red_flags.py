@@ -8,8 +8,8 @@ from __future__ import annotations
 import sys
 from collections import Counter
 
+from builders.simulated_district import FRAUDS, District
 from machine import progress, table
-from makers.simulated_district import FRAUDS, District
 
 
 def main(first: int = 1000, seeds: int = 20) -> None:

@@ -16,9 +16,9 @@ from founded import founded_application
 from sqlalchemy import event
 
 from machine import format_duration, measure, progress, table
-from micro_projects.community.people.roll import renewal_actions, renewing, search
+from micro_projects.community.people.roll import import_actions, importer, search
 from micro_projects.community.people.roll.rules import RollLine
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
@@ -66,9 +66,7 @@ def measure_import(place: Any, lines: list[RollLine]) -> tuple[str, int, str, st
     event.listen(db.engine, "begin", begin)
     event.listen(db.session, "after_commit", end)
     start = time.perf_counter()
-    renewing.run_import(
-        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=True, arrivals=lambda _: False
-    )
+    importer.run_import(CLOCK_ACTOR, place, lines, import_actions.renew, leave=True, arrivals=lambda _: False)
     took = time.perf_counter() - start
     event.remove(db.engine, "begin", begin)
     event.remove(db.session, "after_commit", end)
@@ -83,7 +81,7 @@ def measure_import(place: Any, lines: list[RollLine]) -> tuple[str, int, str, st
 def main() -> None:
     """On SQLite, in the demo's second community."""
     with founded_application() as founded, founded.app.app_context():
-        place, rows = places.community("FT-XM"), []
+        place, rows = place_queries.community("FT-XM"), []
         first = people(BROUGHT, 1_000)
         for what, lines in (
             ("new", first),
@@ -97,7 +95,8 @@ def main() -> None:
         measure_import(place, [*next_year(first), *people(MORE, 100_000)])
         start, ticked = time.perf_counter(), tick(founded.app)
         print(
-            f"{ticked} acts of the clock make all of them found half typed: {format_duration(time.perf_counter() - start)}\n"
+            f"{ticked} acts of the clock make all of them found half typed: "
+            f"{format_duration(time.perf_counter() - start)}\n"
         )
         db.session.rollback()
         found = []
@@ -111,7 +110,9 @@ def main() -> None:
             return
         progress(f"importing {MOST:,}")
         large = [replace(x, national_id=f"LARGE{x.line:09d}") for x in people(MOST, 1_000_000)]
-        print(table(COLUMNS, [["new", f"{MOST:,}", *measure_import(places.community("FT-LH"), large)]]))
+        print(
+            table(COLUMNS, [["new", f"{MOST:,}", *measure_import(place_queries.community("FT-LH"), large)]])
+        )
 
 
 if __name__ == "__main__":

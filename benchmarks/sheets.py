@@ -19,10 +19,10 @@ import typst
 from config import from_environment
 from machine import measure_alternately, progress, table
 from micro_projects.app import create_app
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.sheets import printing
-from micro_projects.disclosure.sheets.printing import Proof
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.printouts import template_blocks
+from micro_projects.disclosure.printouts.template_blocks import Proof
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.compiler import _load_fonts
 from micro_projects.web.pdf.render import STANDARDS, pages, typeset, typeset_on_one_page
@@ -65,14 +65,14 @@ def notice(n: int, form: str) -> dict[str, Any]:
     """The data of a notice's sheet."""
     place = SimpleNamespace(address="莲花路18号社区党群服务中心一楼", phone="0000-1234567", name="莲花社区")
     proof = Proof(BASE, "QH", 16, b"\x84" * 32, 234, b"\xae" * 32, b"k" * 32)
-    glance = facts_view.overview(proposals(n))
+    glance = fact_layout.overview(proposals(n))
     assert glance is not None
     return {
         **documents.frame("2026年提议公开", place.name, "FT-LH-2026-D1"),
         "paper": form,
         "lead": f"提议公开：2026年度共收到{n}件提案，公示期满后进入商议。对其中任何一件或对程序，都可以提出异议。",
         "note": "",
-        "tables": [printing.table(glance)],
+        "tables": [template_blocks.table(glance)],
         "block": None,
         "more": "各项的全文、依据和理由见网页，或到社区服务窗口查阅。",
         "period": {
@@ -80,12 +80,12 @@ def notice(n: int, form: str) -> dict[str, Any]:
             "count": "公示 5 个工作日，公布当天不算。",
             "law": "本年度实施细则。",
         },
-        "object": printing.objection_instructions(BASE, "FT-LH-2026-D1", place, Ruleset()),
-        "contact": printing.contact(BASE, "FT-LH-2026-D1", place),
+        "object": template_blocks.objection_instructions(BASE, "FT-LH-2026-D1", place, Ruleset()),
+        "contact": template_blocks.contact(BASE, "FT-LH-2026-D1", place),
         "issuer": place.name,
         "issued_on": "2026年3月2日",
-        "qr": printing.qr(proof),
-        "evidence": printing.evidence(proof, "FT-LH-2026-D1"),
+        "qr": template_blocks.qr(proof),
+        "evidence": template_blocks.evidence(proof, "FT-LH-2026-D1"),
     }
 
 

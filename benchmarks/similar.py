@@ -17,11 +17,11 @@ from sqlalchemy import Connection, insert, select, text
 from config import from_environment
 from machine import progress, table
 from micro_projects.app import create_app
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock

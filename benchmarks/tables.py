@@ -186,14 +186,14 @@ def make_file(kind: str, count: int, form: str) -> bytes:
 def measure_file(kind: str, count: int, form: str) -> None:
     """Read one file and print rows, seconds and megabytes."""
     from micro_projects.cli.validate_import import ValidationOptions, validate_file
-    from micro_projects.founding import reading, sheets
+    from micro_projects.onboarding import plan_builder, sheets
     from micro_projects.tables import read_workbook
 
     resource.setrlimit(resource.RLIMIT_AS, (2_000_000 * 1024, 2_000_000 * 1024))
     data = make_file(kind, count, form)
     began = time.process_time()
     if kind == "founding":
-        plan = reading.read(sheets.rows(read_workbook(data)), {}, date(2026, 3, 2))
+        plan = plan_builder.read(sheets.rows(read_workbook(data)), {}, date(2026, 3, 2))
         rows, faults = len(plan.offices) - 1, plan.faults
     else:
         found = validate_file(kind, data, ValidationOptions())

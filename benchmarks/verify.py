@@ -84,7 +84,8 @@ def main() -> None:
         "Ceiling of the bundle: reading every file of the ZIP and hashing it once. Of the root: `merkle.root_of`,"
     )
     print(
-        f"which keeps no nodes. {RUNS} runs by turns after one warm-up; the median bundle took {format_duration(ours.median)}."
+        f"which keeps no nodes. {RUNS} runs by turns after one warm-up;"
+        f" the median bundle took {format_duration(ours.median)}."
     )
 
 

@@ -47,7 +47,7 @@ START = datetime.fromisoformat("2026-03-02T09:00+08:00")
 
 def running_session(environment: dict[str, str]) -> tuple[str, datetime]:
     """A session of sixteen that deals with its first item; its code, and what time it is there."""
-    from makers.council import Council
+    from builders.council import Council
 
     clock = ManualClock(START)
     app = create_app(from_environment(environment), clock)

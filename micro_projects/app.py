@@ -15,7 +15,7 @@ from sqlalchemy.exc import ArgumentError
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from micro_projects import registry
-from micro_projects.api import pipeline as api
+from micro_projects.api import pipeline as api_pipeline
 from micro_projects.community.people.vault import Vault
 from micro_projects.db.engine import configure_engine
 from micro_projects.disclosure.signing.queries import signing_failed
@@ -120,7 +120,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     registry.connect()
     for blueprint in registry.blueprints():
         app.register_blueprint(blueprint)
-    api.init(app)
+    api_pipeline.init(app)
     app.context_processor(_get_template_context)
     if settings.demo:
         from micro_projects.demo import guide
@@ -204,7 +204,7 @@ def _get_template_context() -> dict[str, Any]:
 
 def _build_base_context() -> dict[str, Any]:
     """Build the variables that the base template needs."""
-    from micro_projects.front.frame import frame
+    from micro_projects.portal.base_context import frame
 
     actor = get_actor_or_none()
     settings = current_app.extensions["settings"]

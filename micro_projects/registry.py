@@ -18,16 +18,16 @@ from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
 
 PACKAGES = {
     "web": "web",
-    "journal": "community.journal",
+    "journal": "community.audit_trail",
     "places": "community.places",
     "people": "community.people",
     "files": "community.files",
-    "letters": "community.letters",
-    "delivery": "community.delivery",
+    "letters": "community.inbox",
+    "delivery": "community.messaging",
     "cycles": "cycles",
     "notices": "disclosure",
     "proposals": "proposals",
-    "conduct": "deliberation.conduct",
+    "conduct": "deliberation.moderation",
     "deliberation": "deliberation.discussion",
     "viewpoints": "deliberation.viewpoints",
     "forums": "deliberation.forums",
@@ -43,15 +43,16 @@ PACKAGES = {
     "open_data": "disclosure.open_data",
     "evidence": "verification.evidence",
     "neighbourhood": "neighbourhood",
-    "counter": "counter",
+    "counter": "assisted_service",
     "bulk": "bulk_work",
-    "founding": "founding",
+    "founding": "onboarding",
     "reports": "reports",
     "monitoring": "monitoring",
     "api": "api",
-    "front": "front",
+    "front": "portal",
 }
 """Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""
+_RENAMED_SUBMODULES = {"checks": "integrity", "desk": "tasks"}  # as released programs ask for them
 
 
 def package_of(module: str) -> str:
@@ -63,6 +64,7 @@ def package_of(module: str) -> str:
 @cache  # the scheduler calls this on every pass, and failed module lookups are slow
 def modules(name: str) -> tuple[ModuleType, ...]:
     """Import and return the submodule `name` of every package that has one, lowest layer first."""
+    name = _RENAMED_SUBMODULES.get(name, name)
     module_names = (f"micro_projects.{package}.{name}" for package in PACKAGES.values())
     return tuple(import_module(full) for full in module_names if find_spec(full))
 

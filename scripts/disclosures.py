@@ -45,7 +45,7 @@ LIMITS = {"convene_days": "days"}
 
 def describe_time_limit(key: str) -> str:
     """Describe the default time limit of a cycle rule key and its source, in Markdown."""
-    from micro_projects.cycles.pack import SOURCE, Ruleset
+    from micro_projects.cycles.ruleset.definition import SOURCE, Ruleset
 
     name, _, kind = key.partition(".")
     value = getattr(Ruleset(), name)

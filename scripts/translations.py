@@ -188,7 +188,15 @@ def _find_unmarked_in_templates(root: Path, ids: set[str | None]) -> Iterator[st
                     yield f"{where}: Chinese outside _(): {_short(literal)}"
 
 
-OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py", "validate_import.py"}
+OWN_WORDS = {
+    "demo",
+    "verifying",
+    "witnessing",
+    "reading.py",
+    "plan_builder.py",
+    "index_page.py",
+    "validate_import.py",
+}
 """Paths that may contain unmarked Chinese: the demo, and standalone tools that print both languages."""
 
 

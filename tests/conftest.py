@@ -31,7 +31,7 @@ from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
-from support import announced, network, order, quick, rundir, swallowed, tiers
+from support import known_holidays, logged_errors, network, order, rundir, speedups, tiers
 from support.browser import browser, listening, live_server, page
 from support.programs import report_missing
 
@@ -109,7 +109,7 @@ def pytest_configure(config: pytest.Config) -> None:
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
     rundir.enable_bytecode_cache()
-    announced.forget_later_years()
+    known_holidays.forget_later_years()
     gc.disable()  # until collection ends
     os.umask(0o022)
 
@@ -122,15 +122,21 @@ def pytest_configure_node(node: Any) -> None:
 
 def _instrument_application(run_folder: Path) -> None:
     """Install the run-wide checks on log entries, scheduled jobs and audit entries, and the speed-ups."""
-    from support import asleep, belonging, disclosed, password_hashing, pressed
+    from support import (
+        action_coverage,
+        audit_scope_check,
+        disclosure_check,
+        password_hashing,
+        scheduler_check,
+    )
 
-    import_module("support.kept")  # its listeners must see every commit, from the first fixture on
-    disclosed.watch(run_folder)
-    asleep.watch()
-    belonging.watch()
-    pressed.watch(run_folder)
+    import_module("support.state_cache")  # its listeners must see every commit, from the first fixture on
+    disclosure_check.watch(run_folder)
+    scheduler_check.watch()
+    audit_scope_check.watch()
+    action_coverage.watch(run_folder)
     password_hashing.use_lowest_cost()
-    quick.share_template_bytecode(run_folder / "templates")
+    speedups.share_template_bytecode(run_folder / "templates")
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -150,7 +156,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     )
     if stash[_USES_APPLICATION]:
         _instrument_application(stash[_RUN])
-    quick.reduce_garbage_collection()
+    speedups.reduce_garbage_collection()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -169,10 +175,10 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
     finished = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED) and not session.shouldfail
     if not (unfiltered and checked and finished) or hasattr(config, "workerinput"):
         return
-    from support import disclosed, pressed
+    from support import action_coverage, disclosure_check
 
-    missing = {f"the disclosure {kind}" for kind in disclosed.find_unwritten_kinds(config.stash[_RUN])}
-    missing |= pressed.find_unexercised(config.stash[_RUN])
+    missing = {f"the disclosure {kind}" for kind in disclosure_check.find_unwritten_kinds(config.stash[_RUN])}
+    missing |= action_coverage.find_unexercised(config.stash[_RUN])
     if tier == "fast":
         Path(handover).write_text("\n".join(missing), encoding="utf-8")
         return
@@ -204,8 +210,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
     """Run a test with pytest's standard protocol on a preallocated stack, collecting garbage occasionally."""
-    quick.collect_garbage_occasionally()
-    return quick.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
+    speedups.collect_garbage_occasionally()
+    return speedups.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
@@ -242,14 +248,14 @@ def no_network() -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def no_error_is_logged(request: pytest.FixtureRequest) -> Iterator[None]:
     """Fail the test if the application logs an error, unless it is marked ``logs_errors``."""
-    with nullcontext() if request.node.get_closest_marker("logs_errors") else swallowed.expect_none():
+    with nullcontext() if request.node.get_closest_marker("logs_errors") else logged_errors.expect_none():
         yield
 
 
 @pytest.fixture(autouse=True)
 def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Report every notice as posted on paper at once, unless the test uses `stage` or is marked ``unhung``."""
-    posts_itself = "stage" in request.fixturenames or request.node.get_closest_marker("unhung")
+    """Report every notice as posted on paper at once, unless the test uses `stage` or is marked ``not_posted``."""
+    posts_itself = "stage" in request.fixturenames or request.node.get_closest_marker("not_posted")
     if posts_itself or not request.config.stash[_USES_APPLICATION]:
         yield
         return
@@ -266,7 +272,7 @@ def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
     """Restore any pending cached state before the test body runs."""
     if not item.config.stash[_USES_APPLICATION]:
         return (yield)
-    from support.kept import StateCache
+    from support.state_cache import StateCache
 
     if StateCache.current is not None:
         StateCache.current.stand()
@@ -384,7 +390,7 @@ def app(
     from micro_projects.web import sole_community
     from support import application
     from support.client import Client
-    from support.kept import StateCache
+    from support.state_cache import StateCache
 
     served = "listening" in request.fixturenames  # the port becomes part of its settings
     flask_app = application.new(settings, clock) if served else application.reuse_app(settings, clock)

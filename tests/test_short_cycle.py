@@ -7,8 +7,8 @@ from micro_projects.demo.filling import browser
 from micro_projects.demo.ideas import LAST_YEAR
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.project import queries as project_queries
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -53,5 +53,5 @@ def test_a_proposal_becomes_a_paid_project(app, stage):
 
     assert work.advance.fen > 0
     with app.app_context():
-        assert ledger.balance(projects.project(code).id, "paid") == work.advance
+        assert funds_queries.balance(project_queries.project(code).id, "paid") == work.advance
     assert str(work.advance) in stage.by("").get(f"/projects/{code}/payments/1").text

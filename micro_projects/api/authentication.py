@@ -14,7 +14,7 @@ from micro_projects.api.blueprint import PREFIX, v1
 from micro_projects.api.errors import NO_SCOPE, NO_TOKEN
 from micro_projects.api.models import ApiToken
 from micro_projects.api.tokens import queries
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -61,7 +61,7 @@ def load_token_user(incoming: Request) -> TokenUser | None:
     token = queries.find_by_secret(secret, now()) if secret else None
     if token is None or token.challenge:
         return None
-    actor = people.signed_in(token.person_id, token.epoch, now())
+    actor = people_queries.signed_in(token.person_id, token.epoch, now())
     return TokenUser(actor, token) if actor else None
 
 

@@ -16,10 +16,10 @@ from micro_projects.deliberation.discussion.opinions.queries import in_force
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.notice_queries import select_result_release_time
 from micro_projects.proposals.proposal.forms import DecisionForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.decision_actions import MOST_TEXT, Ruling, decide
-from micro_projects.proposals.told_queries import select_result_release_time
 from micro_projects.web.forms import (
     Form,
     at_most,

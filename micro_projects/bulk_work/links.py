@@ -12,16 +12,16 @@ from sqlalchemy import select, union_all
 
 from micro_projects.bulk_work.approval import ApprovalTable
 from micro_projects.bulk_work.conditions import ConditionTable
+from micro_projects.bulk_work.notice_posting import PostingTable
 from micro_projects.bulk_work.opinions import OpinionTable
-from micro_projects.bulk_work.posting import PostingTable
 from micro_projects.bulk_work.screening import ScreeningTable
 from micro_projects.bulk_work.table import BulkTable
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import TaskItem
+from micro_projects.kernel.tasks import TaskItem
 from micro_projects.web.access import may
 
 TABLES: dict[str, type[BulkTable[Any]]] = {

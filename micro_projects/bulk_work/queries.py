@@ -2,7 +2,7 @@
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.extensions import db

@@ -13,7 +13,7 @@ from wtforms.validators import Optional
 
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import Column, RowForm, build_choices
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_

@@ -11,7 +11,7 @@ from micro_projects.bulk_work.blueprint import bp
 from micro_projects.bulk_work.links import TABLES, list_batch_links
 from micro_projects.bulk_work.queries import find_batch
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.notices import previewing
+from micro_projects.disclosure.notices import preview_page
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -47,7 +47,7 @@ def edit_table(code: str, step: str) -> Any:
         return render_template(
             "bulk/preview.html",
             table=table,
-            would=previewing.build_previews(unseen.would),
+            would=preview_page.build_previews(unseen.would),
             changed=unseen.changed,
             fields=list_hidden_fields(unseen),
             back_name=BACK,

@@ -116,7 +116,7 @@ def cli() -> None:
 @cli.command()
 def init() -> None:
     """Create the database, or migrate it to the latest schema."""
-    from micro_projects.founding.queries import is_founded
+    from micro_projects.onboarding.queries import is_founded
     from micro_projects.ops import startup
 
     with application():
@@ -164,7 +164,7 @@ def serve() -> None:
 )
 def tick(until: str | None) -> None:
     """Run pending scheduled jobs once."""
-    from micro_projects.community.people.checks import require_own_key
+    from micro_projects.community.people.integrity import require_own_key
     from micro_projects.kernel.clock import ManualClock, StoredOffsetClock
     from micro_projects.ops import rehearsal
     from micro_projects.server.scheduler import JobListingError, tick, tick_from_cli
@@ -202,12 +202,12 @@ def rehearse(to: str | None, days: int | None, yes: bool) -> None:
 
     This cannot be undone, and the data can never be used in production afterwards.
     """
-    from micro_projects.community.people.checks import require_own_key
-    from micro_projects.disclosure.sheets.making import make_due
+    from micro_projects.community.people.integrity import require_own_key
+    from micro_projects.disclosure.printouts.pdf_generation import make_due
     from micro_projects.disclosure.signing.signer import sign_after
     from micro_projects.extensions import db
-    from micro_projects.founding.queries import is_founded
     from micro_projects.kernel.clock import is_rehearsal
+    from micro_projects.onboarding.queries import is_founded
     from micro_projects.ops import rehearsal, schema, startup
     from micro_projects.server.scheduler import JobListingError, tick
     from micro_projects.web.formatting import ZONE
@@ -275,7 +275,8 @@ def clock(right: bool) -> None:
         click.echo("this is a rehearsal: the clock was moved by micro-projects rehearse")
     if jump is not None:
         raise CommandRefused(
-            f"it leapt by {round(jump.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
+            f"it leapt by {round(jump.total_seconds())} seconds, "
+            f"so nothing is done. Compare it with a clock you trust. "
             "Wrong: put it right (timedatectl), and everything goes on by itself. Right: micro-projects clock --right"
         )
 
@@ -378,7 +379,7 @@ def backup(path: Path) -> None:
 
     The server can stay running. Keys are not included.
     """
-    from micro_projects.community.files.stores import Folder
+    from micro_projects.community.files.storage_backends import Folder
     from micro_projects.monitoring.gauges import BACKUP_MARK
     from micro_projects.ops.backup import back_up, say_damaged, say_lost
 

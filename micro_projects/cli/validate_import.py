@@ -9,26 +9,26 @@ from dataclasses import dataclass, field, fields, replace
 from datetime import date, datetime
 from typing import Any
 
-from micro_projects.community.people import account_file
+from micro_projects.community.people import staff_import
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.community.people.roll.file import read_table
-from micro_projects.community.people.roll.table import ROLL, WITH_HOME
+from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME
+from micro_projects.community.people.roll.file_parser import read_table
 from micro_projects.community.places import calendar_file, map_rules
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.rules import quantity
-from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.execution.bank.statements import upload_parsing
 from micro_projects.execution.bank.statements.columns import STATEMENT
 from micro_projects.execution.bank.statements.rules import StatementLine, matches_account_number
-from micro_projects.execution.imported.reading import read_ledger
+from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Choices, Note, ParsedTable, Table, kinds, read, read_workbook
+from micro_projects.tables import Choices, Note, ParsedTable, Table, cell_types, read, read_workbook
 from micro_projects.tables.reading import EMPTY
 from micro_projects.tables.rows import Fault
 from micro_projects.voting.counting.figures import decimal
 from micro_projects.voting.counting.file_count import read_file
-from micro_projects.voting.entry import table as ballot_table
+from micro_projects.voting.double_entry import table as double_entry_table
 from micro_projects.voting.paper import marks as paper_marks
 from micro_projects.voting.paper.rules import NOT_A_MARK, WRONG_SERIAL
 from micro_projects.web.formatting import ZONE
@@ -158,11 +158,11 @@ _AGE_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": 
 
 def _validate_accounts(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a staff file without importing it, accepting any area name; return its rows, notes and errors."""
-    parsed = read(read_workbook(data), account_file.TABLE, options.choices)
+    parsed = read(read_workbook(data), staff_import.TABLE, options.choices)
     places = {row.cells["place"]: 1 for row in parsed.rows}
-    _lines, faults = account_file.read(parsed.rows, places, frozenset())
+    _lines, faults = staff_import.read(parsed.rows, places, frozenset())
     return _build_result(
-        _key_rows_by_heading(parsed, account_file.TABLE), parsed.notes, [*parsed.faults, *faults]
+        _key_rows_by_heading(parsed, staff_import.TABLE), parsed.notes, [*parsed.faults, *faults]
     )
 
 
@@ -180,7 +180,7 @@ def _validate_calendar(data: bytes, options: ValidationOptions) -> ValidationRes
 
 def _validate_bank_statement(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a bank statement against the balances and account in `options`; return its lines, notes and errors."""
-    parsed = statement_file.read(
+    parsed = upload_parsing.read(
         data, datetime.now(ZONE).date(), options.opening, options.closing, options.choices
     )
     notes, faults = list(parsed.notes), list(parsed.faults)
@@ -216,7 +216,7 @@ def _bank_line_to_row(line: StatementLine) -> dict[str, Any]:
 
 def _validate_ballots(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
-    parsed = ballot_table.table(data, options.choices)
+    parsed = double_entry_table.table(data, options.choices)
     rows, faults = [], list(parsed.faults)
     for row in parsed.rows:
         marks = paper_marks.tokens(row.cells["marks"])
@@ -228,14 +228,16 @@ def _validate_ballots(data: bytes, options: ValidationOptions) -> ValidationResu
         ]
         if invalid_mark:
             faults.append(Fault(row.line, NOT_A_MARK.why, {"typed": invalid_mark[:20]}))
-        serial = re.sub(r"[\s\-]", "", kinds.compact(row.cells["serial"]))
+        serial = re.sub(r"[\s\-]", "", cell_types.compact(row.cells["serial"]))
         if serial and not re.fullmatch("[0-9]{8}", serial):
             faults.append(Fault(row.line, WRONG_SERIAL.why, {"typed": row.cells["serial"][:40]}))
         rows.append({"票号": serial, "选择": " ".join(marks)})
     in_doubt = [
-        str(row.line) for row in parsed.rows if isinstance(row.cells["marks"], ballot_table.AmbiguousMark)
+        str(row.line)
+        for row in parsed.rows
+        if isinstance(row.cells["marks"], double_entry_table.AmbiguousMark)
     ]
-    extra_notes = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
+    extra_notes = [Note(double_entry_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
     return _build_result(rows, [*extra_notes, *parsed.notes], faults)
 
 
@@ -314,10 +316,10 @@ KINDS: Mapping[str, Callable[[bytes, ValidationOptions], ValidationResult]] = {
 }
 TABLES: Mapping[str, Table] = {
     "roll": WITH_HOME,
-    "accounts": account_file.TABLE,
+    "accounts": staff_import.TABLE,
     "calendar": calendar_file.CALENDAR,
     "bank": STATEMENT,
-    "ballots": ballot_table.BALLOTS,
+    "ballots": double_entry_table.BALLOTS,
     "prices": price_rows.PRICES,
     "projects": LEDGER,
 }

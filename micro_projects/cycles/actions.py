@@ -7,13 +7,13 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import delete
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles import pack_rules, queries, rules
+from micro_projects.cycles import hookspecs, queries, rules
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import LABELS, Ruleset
 from micro_projects.cycles.rules import MACHINE
+from micro_projects.cycles.ruleset import validation
+from micro_projects.cycles.ruleset.definition import LABELS, Ruleset
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import make_slug
@@ -49,8 +49,8 @@ def require_valid_plan(
     ]
     require(all(order) and rules.in_order([moment for moment in order if moment]), rules.WRONG_PHASES)
     require(proposing_end and proposing_end > now, rules.WINDOW_PAST)
-    faults = pack_rules.faults(pack)
-    require(not faults, pack_rules.WRONG_PACK, what=LABELS[faults[0].rule] if faults else "")
+    faults = validation.faults(pack)
+    require(not faults, validation.WRONG_PACK, what=LABELS[faults[0].rule] if faults else "")
 
 
 def plan(
@@ -79,12 +79,12 @@ def save_plan(
     """Store a planned cycle. The caller has checked the permission and the plan."""
     dropped = queries.find(place.code, make_slug(year, batch))
     if dropped is not None:
-        journal.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
+        audit_trail.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
         dropped.pack_json = pack_json
         db.session.execute(delete(Phase).where(Phase.cycle_id == dropped.id))
         _insert_phases(dropped, dates)
         return dropped
-    subject = journal.new_subject("cycle", f"{place.code}-{make_slug(year, batch)}", place.id, place.path)
+    subject = audit_trail.new_subject("cycle", f"{place.code}-{make_slug(year, batch)}", place.id, place.path)
     cycle = Cycle(
         id=subject.id,
         subject=subject,
@@ -99,7 +99,7 @@ def save_plan(
     db.session.flush()
     subject.cycle_id = cycle.id  # the cycle row must exist first
     _insert_phases(cycle, dates)
-    journal.write_audit_entry(by, "cycle.plan", cycle.ref, now, year=year)
+    audit_trail.write_audit_entry(by, "cycle.plan", cycle.ref, now, year=year)
     return cycle
 
 
@@ -115,14 +115,14 @@ def _insert_phases(cycle: Cycle, dates: Dates) -> None:
 def apply_council_decision(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
     """Approve or drop a planned cycle according to the result of the council's motion (C1)."""
     cycle = queries.by_id(cycle_id)
-    journal.apply_transition(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)
+    audit_trail.apply_transition(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)
 
 
 def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Open a cycle that the council approved: freeze and hash its rules and emit `cycle_opened` (C1)."""
     permit(by, "cycle.open", cycle.place_id, cycle.path)
     require(cycle.batch == 1 or not queries.is_year_over(cycle, now), rules.YEAR_OVER, year=cycle.year)
-    journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
+    audit_trail.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     start_cycle(by, cycle, now)
 
 
@@ -130,7 +130,7 @@ def start_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Freeze the rules of a cycle that has just been opened, and announce it."""
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
-    cycle_hooks.cycle_opened.emit(cycle, by, now)
+    hookspecs.cycle_opened.emit(cycle, by, now)
 
 
 def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
@@ -145,13 +145,13 @@ def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
     for phase in phases.values():
         phase.starts_at += timedelta(days=days)
         phase.ends_at = phase.ends_at and phase.ends_at + timedelta(days=days)
-    journal.write_audit_entry(by, "cycle.postpone", cycle.ref, now, days=days)
-    cycle_hooks.cycle_postponed.emit(cycle, days, now)
+    audit_trail.write_audit_entry(by, "cycle.postpone", cycle.ref, now, days=days)
+    hookspecs.cycle_postponed.emit(cycle, days, now)
 
 
 def end_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """End the cycle (C3). Raises `Refused` if any of its proposals or projects is not final."""
     permit(by, "cycle.end", cycle.place_id, cycle.path)
-    require(not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id)), rules.NOT_FINISHED)
-    journal.apply_transition(cycle, MACHINE, "end", by=by, at=now)
-    cycle_hooks.cycle_ended.emit(cycle, by, now)
+    require(not any(hookspecs.check_cycle_unfinished.emit(cycle.id)), rules.NOT_FINISHED)
+    audit_trail.apply_transition(cycle, MACHINE, "end", by=by, at=now)
+    hookspecs.cycle_ended.emit(cycle, by, now)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import date, datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import actions, queries, rules
 from micro_projects.cycles.models import Cycle
@@ -20,7 +20,7 @@ LONGEST_WINDOW = timedelta(days=180)
 
 def find_first_day(previous: Cycle, now: datetime) -> date:
     """Return the day on which a batch opened now starts collecting: after its notice and the previous cut-off."""
-    notice_ends = places.due_after(now, previous.pack.notice_days["C1"])
+    notice_ends = place_queries.due_after(now, previous.pack.notice_days["C1"])
     return max(notice_ends, queries.phases(previous.id)["proposing"].ends_at or now).astimezone(ZONE).date()
 
 
@@ -44,7 +44,7 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
 
     number = queries.get_next_batch_number(place.id, year)
     cycle = actions.save_plan(by, place, year, number, previous.pack_json, dates, now)
-    journal.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
-    journal.apply_transition(cycle, rules.MACHINE, "open_batch", by=by, at=now)
+    audit_trail.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
+    audit_trail.apply_transition(cycle, rules.MACHINE, "open_batch", by=by, at=now)
     actions.start_cycle(by, cycle, now)
     return cycle

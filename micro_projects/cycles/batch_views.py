@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import actions, batch_actions, queries
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import NextBatch
@@ -27,7 +27,7 @@ DEFAULT_WINDOW = timedelta(days=14)
 @allow("cycle.open_batch")
 def next_batch(place: str, year: int) -> Any:
     """Ask for the cut-off date and open the next batch."""
-    community, actor = places.community(place), get_actor()
+    community, actor = place_queries.community(place), get_actor()
     require(may(actor, "cycle.open_batch", community.id, community.path), NOT_ALLOWED)
     previous = actions.get_latest_batch(community, year, now())
     form = NextBatch(cut_off=batch_actions.find_first_day(previous, now()) + DEFAULT_WINDOW)

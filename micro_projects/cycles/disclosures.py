@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from micro_projects.cycles.pack import KINDS as KINDS_OF_PROPOSAL
-from micro_projects.cycles.pack import PROCEDURES
-from micro_projects.cycles.pack_rules import RESOLVE_BY, RULES, UNITS
 from micro_projects.cycles.rules import PHASES
+from micro_projects.cycles.ruleset.definition import KINDS as KINDS_OF_PROPOSAL
+from micro_projects.cycles.ruleset.definition import PROCEDURES
+from micro_projects.cycles.ruleset.validation import RESOLVE_BY, RULES, UNITS
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 

@@ -21,11 +21,11 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
-from micro_projects.cycles.pack_groups import ENTRIES
-from micro_projects.cycles.pack_rules import Fault
-from micro_projects.cycles.pack_table import format_fault
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.display import format_fault
+from micro_projects.cycles.ruleset.groups import ENTRIES
+from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
+from micro_projects.cycles.ruleset.validation import Fault
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE

@@ -9,20 +9,19 @@ from datetime import datetime
 from flask import url_for
 from sqlalchemy import select
 
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.cycles import actions, queries
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles.desk import empty_offices
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.cycles import actions, hookspecs, queries
 from micro_projects.cycles.labels import name_batch
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.tasks import empty_offices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.kernel.tasks import TaskItem
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import AgendaDue, build_message
@@ -93,10 +92,10 @@ def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
 
 
 BINDINGS = (
-    letter_hooks.describe_subjects.bind("cycle", describe),
-    cycle_hooks.list_due_motions.bind("cycle.open", agenda_due),
-    cycle_hooks.apply_motion_decision.bind("cycle.open", motion_decided),
-    journal_hooks.find_interested_people.bind("cycle", interested),
-    web_hooks.list_desk_items.bind("cycles", list_tasks),
-    web_hooks.list_desk_items.bind("cycles.offices", empty_offices),
+    inbox_hookspecs.describe_subjects.bind("cycle", describe),
+    hookspecs.list_due_motions.bind("cycle.open", agenda_due),
+    hookspecs.apply_motion_decision.bind("cycle.open", motion_decided),
+    audit_trail_hookspecs.find_interested_people.bind("cycle", interested),
+    web_hookspecs.list_desk_items.bind("cycles", list_tasks),
+    web_hookspecs.list_desk_items.bind("cycles.offices", empty_offices),
 )

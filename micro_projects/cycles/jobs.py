@@ -7,9 +7,8 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement
 
-from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.cycles import actions, queries, telling
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
+from micro_projects.cycles import actions, hookspecs, queries, reminders
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
@@ -18,7 +17,7 @@ from micro_projects.kernel.jobs import Due, Job
 def finished(now: datetime) -> Iterator[Due]:
     """Yield a due job for each open cycle whose proposing window is over and that has nothing unfinished."""
     for cycle_id, ends in queries.past_proposing(now, _build_unfinished_conditions()):
-        if not any(cycle_hooks.check_cycle_unfinished.emit(cycle_id)):
+        if not any(hookspecs.check_cycle_unfinished.emit(cycle_id)):
             yield Due(str(cycle_id), ends)
 
 
@@ -28,19 +27,19 @@ def _build_unfinished_conditions() -> list[ColumnElement[bool]]:
     Projects and money come first because they match most often. The others are correlated to `Phase`, so they run
     only where proposing is over.
     """
-    first = cycle_hooks.select_cycle_unfinished.emit(Cycle.id)[-1:]
-    return first + cycle_hooks.select_cycle_unfinished.emit(Phase.cycle_id)[-2::-1]
+    first = hookspecs.select_cycle_unfinished.emit(Cycle.id)[-1:]
+    return first + hookspecs.select_cycle_unfinished.emit(Phase.cycle_id)[-2::-1]
 
 
 def wind_up(due: Due, now: datetime) -> bool:
     """Close one batch of items that end with a finished cycle, and return whether there were any."""
     cycle = queries.by_id(int(due.key))
-    return _may_end(cycle) and any(cycle_hooks.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
+    return _may_end(cycle) and any(hookspecs.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
 
 
 def _may_end(cycle: Cycle) -> bool:
     """Return whether the cycle is open and has nothing unfinished."""
-    return cycle.state == "open" and not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id))
+    return cycle.state == "open" and not any(hookspecs.check_cycle_unfinished.emit(cycle.id))
 
 
 def end(due: Due, now: datetime) -> None:
@@ -56,5 +55,5 @@ JOBS = (
         among=lambda: any_of(queries.select_past_proposing(NOW, _build_unfinished_conditions())),
         piece=wind_up,
     ),
-    telling.JOB,
+    reminders.JOB,
 )

@@ -7,10 +7,10 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.cycles.labels import format_cycle
-from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import MACHINE
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.batch import PER_YEAR, Slug, make_slug

@@ -19,16 +19,16 @@ from sqlalchemy import (
     select,
 )
 
-from micro_projects.community.journal.models import IsSubject, SubjectRow
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.audit_trail.models import IsSubject, SubjectRow
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.people.rules import WARNED
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.hookspecs import check_year_closed
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import NEEDED, NO_CYCLE
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db

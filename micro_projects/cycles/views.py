@@ -8,13 +8,14 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import actions, pack_rules, pack_table, planning, queries
+from micro_projects.cycles import actions, plan_form_help, queries
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, build_initial_data
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.presets import build_ruleset
+from micro_projects.cycles.ruleset import display, validation
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -37,7 +38,7 @@ def plan(place: str) -> Any:
 
 def _get_permitted_community(place: str) -> Place:
     """Return the community with this code. Raises `Refused` if the current user may not plan its cycles."""
-    community = places.community(place)
+    community = place_queries.community(place)
     require(may(get_actor(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return community
 
@@ -83,7 +84,7 @@ def _render_plan_page(form: PlanCycle, community: Place, extra: Sequence[str] = 
         batch_of=_get_batch_year(),
         place=community,
         before=before,
-        folds=planning.build_field_groups(form, before),
+        folds=plan_form_help.build_field_groups(form, before),
         extra=extra,
     )
 
@@ -94,7 +95,7 @@ def plan_post(place: str) -> Any:
     """Validate the plan and show a preview; once confirmed, create the cycle and redirect to it."""
     community = _get_permitted_community(place)
     form = _build_plan_form(community)
-    if not form.validate() or form.take(pack_rules.faults(form.pack())):
+    if not form.validate() or form.take(validation.faults(form.pack())):
         return _render_plan_page(form, community), 422
     if form.back.data:
         return _render_plan_page(form, community)
@@ -120,8 +121,8 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
         batch_of=_get_batch_year(),
         place=community,
         before=before,
-        changed=pack_table.changed(ruleset, before.pack if before else None),
-        parts=pack_table.parts(ruleset, before=before.pack if before else None),
+        changed=display.changed(ruleset, before.pack if before else None),
+        parts=display.parts(ruleset, before=before.pack if before else None),
     )
 
 
@@ -129,7 +130,7 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
 @allow("cycle.open")
 def opening(place: str, year: Slug) -> Any:
     """Show the officer the rules and dates that opening the cycle will publish."""
-    community, cycle = places.community(place), queries.cycle(place, year)
+    community, cycle = place_queries.community(place), queries.cycle(place, year)
     before = queries.before(community.id, year)
     require(may(get_actor(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
     return render_template(
@@ -139,7 +140,7 @@ def opening(place: str, year: Slug) -> Any:
         cycle=cycle,
         phases=queries.phases(cycle.id),
         before=before,
-        parts=pack_table.parts(cycle.pack, before=before.pack if before else None),
+        parts=display.parts(cycle.pack, before=before.pack if before else None),
     )
 
 

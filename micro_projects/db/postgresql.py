@@ -87,7 +87,10 @@ def _build_settings_sql(idle_seconds: int) -> str:
 
 def _build_timeout_sql(idle_seconds: int) -> str:
     """Return the SQL that sets the lock timeout and this idle timeout in seconds."""
-    return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle_seconds}s'"
+    return (
+        f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';"
+        f"SET LOCAL idle_in_transaction_session_timeout = '{idle_seconds}s'"
+    )
 
 
 class TransactionId(NamedTuple):
@@ -207,7 +210,9 @@ _TERMINATE_SQL = (
 
 
 def _query_commit_status(asked: psycopg.Connection[Any], turn: TransactionId) -> bool | None:
-    """Return whether the transaction committed, or None if it is still in progress. May raise `CommitOutcomeUnknown`."""
+    """Return whether the transaction committed, or None if it is still in progress. May raise
+    `CommitOutcomeUnknown`.
+    """
     parameters = turn._asdict()
     try:
         state, same_server = asked.execute(_TRANSACTION_STATUS_SQL, parameters).fetchone() or (None, False)
@@ -250,7 +255,8 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
         yield f"PostgreSQL {server.version // 10000} is too old; 13 or newer is needed"
     if server.encoding != "UTF8":
         yield (
-            f"the database {server.name} is encoded in {server.encoding}, which cannot hold what people write; make one with: "
+            f"the database {server.name} is encoded in {server.encoding}, "
+            f"which cannot hold what people write; make one with: "
             f"createdb --encoding=UTF8 --locale=C.UTF-8 --template=template0 --owner={server.role} NAME"
         )
     if server.replication != "origin":
@@ -262,7 +268,8 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
         yield f"the tables are in the schema {server.elsewhere}; they belong in public: ALTER TABLE … SET SCHEMA public"
     if making and server.owner:
         yield (
-            f"tables belong to the role {server.owner}, so {server.role} cannot change them; connect as {server.owner}, "
+            f"tables belong to the role {server.owner}, "
+            f"so {server.role} cannot change them; connect as {server.owner}, "
             f"or let its owner say: REASSIGN OWNED BY {server.owner} TO {server.role}"
         )
     if making and not server.makes:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.executing import FIRMS, Work
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import ledger_queries
-from micro_projects.execution.bank.statements import queries as statements
+from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
@@ -92,8 +92,8 @@ def _build_statement_csv(today: date, fee: Money) -> tuple[bytes, list[tuple[int
 
     Return the file and (line number, ledger movement) for each line without a payment code.
     """
-    place = places.place(COMMUNITY)
-    last = next(iter(statements.statements(place.id, limit=1)), None)
+    place = place_queries.place(COMMUNITY)
+    last = next(iter(statement_queries.statements(place.id, limit=1)), None)
     balance = last.closing if last else ZERO
     movements = sorted(
         ledger_queries.movements(place.path), key=lambda movement: movement.on if not movement.code else today

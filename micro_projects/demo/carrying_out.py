@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import batches, evaluating, executing, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.stage import Stage
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 
 LESSON = "开工前先和住在旁边的人说好时间，少了很多抱怨。"
 """The default lesson for projects without a scripted one."""
@@ -48,7 +48,7 @@ def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year:
 def has_ended(stage: Stage, year: int) -> bool:
     """Return whether the community's cycle of `year` has ended."""
     with stage.app.app_context():
-        return cycles.cycle(stage.cast.code, year).state == "ended"
+        return cycle_queries.cycle(stage.cast.code, year).state == "ended"
 
 
 def recalled(stage: Stage, code: str) -> Work:
@@ -56,10 +56,10 @@ def recalled(stage: Stage, code: str) -> Work:
     contractor, _ = executing.awarded(stage, code)
     supervisors = executing.supervisors(stage, code)
     with stage.app.app_context():
-        project = projects.project(code)
-        contract = projects.contract(project.id) or projects.newest_contract(project.id)
+        project = project_queries.project(code)
+        contract = project_queries.contract(project.id) or project_queries.newest_contract(project.id)
         assert contract is not None, f"{code} has no contract"
-        first, last = (milestone.amount for milestone in projects.milestones(contract.id))
+        first, last = (milestone.amount for milestone in project_queries.milestones(contract.id))
         return Work(
             code,
             project.title,
@@ -69,5 +69,5 @@ def recalled(stage: Stage, code: str) -> Work:
             contract.amount,
             contract.advance,
             (first, last),
-            len(projects.payments(project.id)),
+            len(project_queries.payments(project.id)),
         )

@@ -11,7 +11,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.demo.executing import Work, state
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import queries
 
@@ -64,7 +64,7 @@ def draw(stage: Stage, works: Sequence[Work]) -> None:
 def _list_pending_draws(stage: Stage, works: Sequence[Work]) -> Sequence[RandomDraw]:
     """Return the projects' evaluation draws that still await their number."""
     with stage.app.app_context():
-        project_ids = [projects.project(work.code).id for work in works]
+        project_ids = [project_queries.project(work.code).id for work in works]
         query = select(RandomDraw).where(
             RandomDraw.purpose == "evaluation",
             RandomDraw.second_entered_by.is_(None),
@@ -76,7 +76,7 @@ def _list_pending_draws(stage: Stage, works: Sequence[Work]) -> Sequence[RandomD
 def _list_respondent_logins(stage: Stage, code: str) -> list[str]:
     """Return the script logins of the residents drawn to evaluate a project, in draw order."""
     with stage.app.app_context():
-        evaluation = queries.newest(projects.project(code).id)
+        evaluation = queries.newest(project_queries.project(code).id)
         assert evaluation is not None
         people = [line.person_id for line in queries.list_invitees(evaluation.id)]
         logins = {account.person_id: account.login for account in db.session.scalars(select(Account))}
@@ -95,7 +95,7 @@ def _evaluate_by_telephone(stage: Stage, base: str, caller: str) -> None:
 def _evaluate_on_paper(stage: Stage, code: str) -> None:
     """Demo step: enter one paper evaluation questionnaire."""
     with stage.app.app_context():
-        evaluation = queries.newest(projects.project(code).id)
+        evaluation = queries.newest(project_queries.project(code).id)
         assert evaluation is not None
         slip = queries.list_pending_invitees(evaluation.id)[-1].asked.slip
     page = stage.by("worker2").submit(

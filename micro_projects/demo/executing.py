@@ -12,11 +12,11 @@ from micro_projects.demo import meeting, proposing
 from micro_projects.demo.old_signatures import accept_single_claim
 from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
@@ -66,7 +66,7 @@ class Work:
 def known(stage: Stage, code: str) -> Work:
     """Return the demo script's record of a newly approved project, and print a progress line for it (X1)."""
     with stage.app.app_context():
-        project = projects.project(code)
+        project = project_queries.project(code)
         stage.step("X1", f"立项并预留资金 {project.approved}", f"/projects/{code}")
         return Work(code, project.title, project.approved)
 
@@ -123,7 +123,7 @@ def supervisors(stage: Stage, code: str) -> list[str]:
     from micro_projects.extensions import db
 
     with stage.app.app_context():
-        person_ids = sorted(project_hooks.find_project_supervisors(projects.project(code).id))
+        person_ids = sorted(execution_hookspecs.find_project_supervisors(project_queries.project(code).id))
         logins = [db.session.get_one(Account, person).login for person in person_ids]
         return [login.removeprefix(stage.cast.mark) for login in logins]
 
@@ -168,9 +168,9 @@ def collect_bids(stage: Stage, works: Sequence[Work]) -> datetime:
 def _get_earliest_bid_opening(stage: Stage, code: str) -> datetime:
     """Return 10:00 on the earliest day that a project's bids may be opened."""
     with stage.app.app_context():
-        return procurement_actions.get_earliest_opening(projects.project(code), stage.clock.at) + timedelta(
-            hours=10
-        )
+        return procurement_actions.get_earliest_opening(
+            project_queries.project(code), stage.clock.at
+        ) + timedelta(hours=10)
 
 
 def award(stage: Stage, work: Work) -> None:
@@ -195,7 +195,7 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
     from micro_projects.extensions import db
 
     with stage.app.app_context():
-        award = projects.award(projects.project(code).id)
+        award = project_queries.award(project_queries.project(code).id)
         assert award is not None
         contractor = db.session.get_one(Contractor, award.contractor_id)
         return db.session.get_one(Account, contractor.person_id).login, award.amount
@@ -447,10 +447,10 @@ def settle(stage: Stage, works: Sequence[Work]) -> None:
 def release_retention(stage: Stage, code: str) -> None:
     """Demo step: advance to the end of a project's warranty and pay out its retention (X11)."""
     with stage.app.app_context():
-        project = projects.project(code)
-        until, retention = project.retention_until, ledger.balance(project.id, "retention")
+        project = project_queries.project(code)
+        until, retention = project.retention_until, funds_queries.balance(project.id, "retention")
         login = awarded(stage, code)[0]
-        number = 1 + len(projects.payments(project.id))
+        number = 1 + len(project_queries.payments(project.id))
     if until is None or not retention:
         return
     stage.go(datetime.combine(until, time(10), ZONE), timedelta(days=20))
@@ -462,4 +462,4 @@ def release_retention(stage: Stage, code: str) -> None:
 def state(stage: Stage, code: str) -> str:
     """Return the current state of the project with this code."""
     with stage.app.app_context():
-        return projects.project(code).state
+        return project_queries.project(code).state

@@ -11,13 +11,13 @@ from flask import Flask
 from sqlalchemy import Engine, func, inspect, select, update
 
 from micro_projects.app import TICK_MARK
-from micro_projects.community.letters.models import Notification
+from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places.models import Place
 from micro_projects.demo import moving, positions, snapshot
-from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import keys as signing_keys
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import Clock, ManualClock, StoredOffsetClock
 from micro_projects.ops.startup import SERVED
@@ -155,14 +155,14 @@ def _mark_fill_started(settings: Settings) -> Path:
     marker: Path = settings.home / BEGUN
     in_use = settings.shared or (settings.home / SERVED).exists()
     is_demos = marker.exists() or (settings.home / positions.STANDS).exists()
-    if in_use and not is_demos and log_keys.files(settings.keys):
+    if in_use and not is_demos and signing_keys.files(settings.keys):
         raise WrongSetting(
             f"{settings.keys} holds a district's keys, which the demo would replace; "
             "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED. "
             "If they are only an earlier demo's, move that folder away"
         )
     marker.touch()
-    log_keys.set_aside(settings.keys)
+    signing_keys.set_aside(settings.keys)
     return marker
 
 

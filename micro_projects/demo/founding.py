@@ -19,13 +19,13 @@ from micro_projects.community.places.calendar_source import YEARS
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.seats import actions as seat_actions
-from micro_projects.deliberation.council.seats import member_actions as members
+from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.demo.casting import LIANHUA, Cast
 from micro_projects.demo.names import names
 from micro_projects.extensions import db
-from micro_projects.founding import actions as first_day
-from micro_projects.founding.plan import NewPlace
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.onboarding import actions as onboarding_actions
+from micro_projects.onboarding.plan import NewPlace
 from micro_projects.web.formatting import ZONE
 
 COMMUNITY = LIANHUA.code
@@ -105,7 +105,7 @@ def found(now: datetime, password_hash: str) -> Founded:
     and return the area ids. Every account gets `password_hash`.
     """
     places_by_code = {
-        place.code: place for place in first_day.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()
+        place.code: place for place in onboarding_actions.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()
     }
     district, subdistrict, community, other = (
         places_by_code[code] for code in ("QH", "FT", COMMUNITY, OTHER)
@@ -113,11 +113,11 @@ def found(now: datetime, password_hash: str) -> Founded:
     grids = [place for place in places_by_code.values() if place.level == "grid"]
     drawing = map_rules.read(MAP.read_bytes(), {grid.code for grid in grids})
     map_actions.put_map(CLOCK_ACTOR, community, drawing, now)
-    first_day.begin_calendar(YEARS, now)
+    onboarding_actions.begin_calendar(YEARS, now)
     _create_staff(_OFFICES, 500, now, password_hash)
     _create_roll(LIANHUA, community, grids, now, password_hash)
     _create_other_community_roll(other, now, password_hash)
-    first_day.begin_disclosing(district, now)
+    onboarding_actions.begin_disclosing(district, now)
     return Founded(district.id, subdistrict.id, community.id, other.id)
 
 
@@ -128,7 +128,7 @@ def found_another(of: Cast, now: datetime, password_hash: str) -> None:
         NewPlace(name_path, of.code, of.name_en, of.address, of.phone),
         *(NewPlace((*name_path, f"第{n}网格"), f"{of.code}-G{n}", f"Grid {n}") for n in grids),
     ]
-    created_places = first_day.add_places(CLOCK_ACTOR, new_places, place_queries.by_names(), now)
+    created_places = onboarding_actions.add_places(CLOCK_ACTOR, new_places, place_queries.by_names(), now)
     offices = [(of.login(login), role, of.code) for login, role, place in _OFFICES if place == COMMUNITY]
     _create_staff(offices, of.first_name + 350, now, password_hash)
     _create_roll(
@@ -224,7 +224,7 @@ def _create_council_member(
     grid = grids[int(name[1]) - 1] if kind == "grid" else None
     seat = seat_actions.add_seat(admin, community, seat_index + 1, kind, name, grid, since, now)
     until = since.replace(year=since.year + 5)
-    members.add_member(admin, community, person_id, seat, selection_method, since, until, now)
+    member_actions.add_member(admin, community, person_id, seat, selection_method, since, until, now)
     if seat_index + 1 < COUNCIL:
         member = people_queries.actor(person_id, now)
         assert member is not None

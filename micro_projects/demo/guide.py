@@ -7,14 +7,14 @@ from urllib.parse import urlsplit
 
 from flask import Blueprint, Flask, current_app, redirect, render_template, request, session, url_for
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import casting, english, journey, moving, phases, positions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.security import same_site
@@ -77,7 +77,7 @@ def _find_journey() -> journey.Journey | None:
     """Return what to say above the page, if it shows a proposal of the visitor's."""
     code = (request.view_args or {}).get("code", "")
     cast = casting.find_cast(code) if request.endpoint in _PROPOSAL_PAGES else None
-    proposal = proposals.find(code) if cast else None
+    proposal = proposal_queries.find(code) if cast else None
     if cast and proposal and proposal in phases.list_own_proposals(cast, _get_person_id()):
         return journey.describe_journey(proposal, now())
     return None
@@ -163,20 +163,21 @@ def _recall_resident() -> Account | None:
     actor = get_actor_or_none()
     if actor and actor.rolls and actor.roles <= {"resident", "supervisor"}:
         return db.session.get(Account, actor.id)
-    return people.account(session.get(RESIDENT, ""))
+    return people_queries.account(session.get(RESIDENT, ""))
 
 
 def _find_home(resident: Account | None) -> casting.Cast | None:
     """Return the demo community on whose roll a resident is."""
-    entry = people.entry_of(resident.person_id) if resident else None
+    entry = people_queries.entry_of(resident.person_id) if resident else None
     return next(
-        (cast for cast in _list_casts() if entry and places.place(cast.code).id == entry.place_id), None
+        (cast for cast in _list_casts() if entry and place_queries.place(cast.code).id == entry.place_id),
+        None,
     )
 
 
 def _sign_in(login: str, url: str) -> Any:
     """Redirect to `url` as this account, remembering which resident the visitor was."""
-    account, resident = require_found(people.account(login), NOT_HERE), _recall_resident()
+    account, resident = require_found(people_queries.account(login), NOT_HERE), _recall_resident()
     if account.person_id == _get_person_id():
         return redirect(url, 303)  # a new session would invalidate the forms in other tabs
     remembered = resident.login if resident else ""

@@ -8,18 +8,18 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.demo import phases
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.oversight import queries as oversight_queries
 
 BY_PHASE = {
     "proposing": N_("您的提案已经提交，接下来由邻居附议、街道初审。"),
@@ -73,7 +73,7 @@ def _choose_sentence(proposal: Proposal) -> str:
     """Return the sentence that says what last happened to a proposal."""
     phase = phases.find_phase(proposal)
     if proposal.state == "approved":
-        return TERMINATED if projects.project(proposal.code).state == "terminated" else BY_PHASE[phase]
+        return TERMINATED if project_queries.project(proposal.code).state == "terminated" else BY_PHASE[phase]
     return BY_STATE.get(proposal.state, DROPPED_OUT if phase == "ended" else BY_PHASE[phase])
 
 
@@ -92,8 +92,11 @@ def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime)
     ):
         yield label, position.url
     yield from _offer_neighbours(proposal, position, now)
-    if phase == "building" and (supervised := oversight.supervised_by(proposal.author_id)):
-        yield N_("您是监督员：记一次巡查"), f"/projects/{projects.by_id(max(supervised)).code}/visits/new"
+    if phase == "building" and (supervised := oversight_queries.supervised_by(proposal.author_id)):
+        yield (
+            N_("您是监督员：记一次巡查"),
+            f"/projects/{project_queries.by_id(max(supervised)).code}/visits/new",
+        )
     if proposal.state == "approved":
         if phase == "ended":
             yield N_("看居民怎么评价"), f"/projects/{proposal.code}/evaluation"
@@ -107,7 +110,9 @@ def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime)
 def _offer_neighbours(proposal: Proposal, position: phases.Position, now: datetime) -> Iterator[Offer]:
     """Yield a neighbour's proposal to support and project to supervise; authors may do neither for their own."""
     others = [
-        other for other in proposals.of_cycle(position.batch.id) if other.author_id != proposal.author_id
+        other
+        for other in proposal_queries.of_cycle(position.batch.id)
+        if other.author_id != proposal.author_id
     ]
     for other in others:
         is_open = other.state in ("submitted", "seconded", "screened_in", "deliberating")
@@ -117,7 +122,7 @@ def _offer_neighbours(proposal: Proposal, position: phases.Position, now: dateti
     for other in others:
         if (
             other.state == "approved"
-            and now < oversight.supervision(projects.project(other.code).id).consent_until
+            and now < oversight_queries.supervision(project_queries.project(other.code).id).consent_until
         ):
             yield N_("报名监督邻居的项目"), f"/projects/{other.code}/supervise"
             break

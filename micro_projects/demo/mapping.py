@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from micro_projects.community.places import map_queries
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Stuck
-from micro_projects.proposals.points.forms import SIZES
+from micro_projects.proposals.locations.forms import SIZES
 
 POINTS = {
     "三号楼前坡道加装扶手和防滑条": (114501646, 21907223),
@@ -42,7 +42,7 @@ def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
 def _to_map_pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:
     """Return a position's pixel coordinates in the phone-sized map image."""
     with stage.app.app_context():
-        map_ = map_queries.in_force(places.place(stage.cast.code).id)
+        map_ = map_queries.in_force(place_queries.place(stage.cast.code).id)
     assert map_ is not None
     projection = map_.drawing.to
     x, y = projection.place(*position)

@@ -17,7 +17,7 @@ from flask import Flask
 from sqlalchemy import update
 
 from micro_projects.demo.positions import STANDS
-from micro_projects.disclosure.periods.uptime_models import Heartbeat
+from micro_projects.disclosure.extensions.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.clock import StoredOffsetClock

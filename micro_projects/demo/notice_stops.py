@@ -11,7 +11,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.demo import meeting, proposing
 from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
@@ -38,7 +38,7 @@ def post(stage: Stage, code: str) -> None:
     stage.until(lambda: proposing.is_posted(stage, code), PATIENCE, f"notice {code}")
     stage.go(stage.clock.at + timedelta(minutes=10))  # time to sign and print it
     with stage.app.app_context():
-        notice = notices.notice(code)
+        notice = log_queries.notice(code)
         reported = db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice.id))
         if reported or notice.ends_at is None or notice.ends_at <= stage.clock.at:
             return
@@ -62,7 +62,7 @@ def finish(stage: Stage, cycle_code: str) -> None:
     post(stage, code)
     _answer_objections(stage, code)
     with stage.app.app_context():
-        notice = notices.notice(code)
+        notice = log_queries.notice(code)
         ends, in_force = notice.ends_at, notice.gate_confirmed_at
     assert ends is not None
     assert in_force is not None

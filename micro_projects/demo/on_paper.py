@@ -8,7 +8,7 @@ from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.demo.stage import Stage
 from micro_projects.extensions import db
 from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
+from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import RoundVoter
 
@@ -51,7 +51,7 @@ def read(stage: Stage, code: str) -> None:
     """Demo step: enter the paper ballots twice, have a third worker resolve the difference and finish the count."""
     paper = f"/rounds/{code}/paper"
     with stage.app.app_context():
-        box = paper_sheet_queries.serials(queries.round_or_404(code).id)
+        box = sheet_queries.serials(queries.round_or_404(code).id)
     for login, marks in (("worker1", READ_FIRST), ("worker2", READ_SECOND)):
         for serial, typed in zip(box, marks, strict=True):
             stage.by(login).submit(f"{paper}/entry", "/entry", serial=serial, marks=typed)

@@ -7,23 +7,23 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
-from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo.casting import EVERY, LIANHUA, VISITOR, Cast
 from micro_projects.demo.positions import Stand
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
-from micro_projects.proposals import late
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals import expired_drafts
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.voting.rounds.models import Round
 
 PHASES = (
@@ -85,7 +85,7 @@ class Position:
 
 def find_notice(proposal: Proposal, phase: str) -> Notice | None:
     """Return the proposal's latest notice of the kind that this phase discloses."""
-    newest = notices.newest(proposal.id, NOTICE_KINDS[phase]) if phase in NOTICE_KINDS else None
+    newest = log_queries.newest(proposal.id, NOTICE_KINDS[phase]) if phase in NOTICE_KINDS else None
     return newest[0] if newest else None
 
 
@@ -99,13 +99,13 @@ def find_open_session(proposal: Proposal) -> CouncilSession | None:
 
 def find_round(proposal: Proposal) -> Round | None:
     """Return the latest round of the proposal's batch and procedure, unless it is void."""
-    held = rounds.list_by_procedure(proposals.cycle_of(proposal).id, proposal.simplified)
+    held = round_queries.list_by_procedure(proposal_queries.cycle_of(proposal).id, proposal.simplified)
     return held[-1] if held and held[-1].state != "void" else None
 
 
 def find_ballot_url(cast: Cast) -> str:
     """Return the URL of a ballot that is open in the community, or an empty string."""
-    codes = (round_.code for round_ in rounds.in_states("open") if round_.code.startswith(cast.code))
+    codes = (round_.code for round_ in round_queries.in_states("open") if round_.code.startswith(cast.code))
     return next((f"/rounds/{code}/vote" for code in codes), "")
 
 
@@ -118,7 +118,7 @@ def find_phase(proposal: Proposal) -> str:
         before, after = _AROUND_NOTICE[state]
         return after if find_notice(proposal, after) else before
     if state == "deliberating" or (
-        state == "deferred" and opinions.before_council(proposal.place_id, proposal.id)
+        state == "deferred" and opinion_queries.before_council(proposal.place_id, proposal.id)
     ):
         return "council" if find_open_session(proposal) else "talking"
     if state == "on_ballot":
@@ -127,22 +127,22 @@ def find_phase(proposal: Proposal) -> str:
             return "council_notice"
         return "voting" if round_.state == "open" else "counted"
     if state == "approved":
-        return _PROJECT_PHASES.get(projects.project(proposal.code).state, "ended")
+        return _PROJECT_PHASES.get(project_queries.project(proposal.code).state, "ended")
     return "ended"
 
 
 def locate_batch(batch: Cycle, now: datetime) -> Position:
     """Return a batch's position, which is that of its slowest proposal."""
-    if not late.over(batch, now):
+    if not expired_drafts.over(batch, now):
         return Position(batch, "proposing")
-    members = [proposal for proposal in proposals.of_cycle(batch.id) if proposal.state != "pooled"]
+    members = [proposal for proposal in proposal_queries.of_cycle(batch.id) if proposal.state != "pooled"]
     positions = (Position(batch, find_phase(proposal), proposal) for proposal in members)
     return min(positions, key=lambda position: PHASES.index(position.phase), default=Position(batch, "ended"))
 
 
 def locate_proposal(proposal: Proposal, now: datetime) -> Position:
     """Return a proposal's position, or its batch's if the proposal has dropped out."""
-    batch, phase = proposals.cycle_of(proposal), find_phase(proposal)
+    batch, phase = proposal_queries.cycle_of(proposal), find_phase(proposal)
     if phase == "ended" and proposal.state != "approved":
         return locate_batch(batch, now)
     return Position(batch, phase, proposal)
@@ -153,7 +153,7 @@ def locate_community(cast: Cast, now: datetime, person_id: int | None = None) ->
     own = find_own_proposal(cast, person_id)
     if own and (position := locate_proposal(own, now)).phase != "ended":
         return position
-    batches = cycles.of_place(places.place(cast.code).id)
+    batches = cycle_queries.of_place(place_queries.place(cast.code).id)
     # Visitors come to the first community to propose, so it shows its newest batch.
     ordered = batches if cast == LIANHUA else batches[::-1]
     positions = (locate_batch(batch, now) for batch in ordered if batch.state == "open")
@@ -164,7 +164,7 @@ def locate_community(cast: Cast, now: datetime, person_id: int | None = None) ->
 
 def list_visitor_ids(cast: Cast, person_id: int | None) -> set[int]:
     """Return who counts as the visitor: the community's demo resident, and whoever is signed in."""
-    account = people.account(cast.login(VISITOR))
+    account = people_queries.account(cast.login(VISITOR))
     return set(filter(None, (person_id, account.person_id if account else None)))
 
 
@@ -172,7 +172,7 @@ def list_own_proposals(cast: Cast, person_id: int | None) -> list[Proposal]:
     """Return the visitor's proposals in a community. Drafts are included only for their author."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(
-        SubjectRow.place_id == places.place(cast.code).id,
+        SubjectRow.place_id == place_queries.place(cast.code).id,
         Proposal.author_id.in_(list_visitor_ids(cast, person_id)),
     )
     return [
@@ -195,7 +195,7 @@ def find_own_proposal(cast: Cast, person_id: int | None) -> Proposal | None:
 
 def list_casts() -> list[Cast]:
     """Return the demo's communities; an earlier release's demo has fewer."""
-    founded = {place.code for place in places.communities()}
+    founded = {place.code for place in place_queries.communities()}
     return [cast for cast in EVERY if cast.code in founded]
 
 

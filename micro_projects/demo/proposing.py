@@ -11,7 +11,7 @@ from micro_projects.demo.old_signatures import accept_code_keyword
 from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 
 
 def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> str:
@@ -81,13 +81,13 @@ def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲�
 def is_posted(stage: Stage, code: str) -> bool:
     """Return whether the notice with this code has been posted."""
     with stage.app.app_context():
-        return notices.posted(code)
+        return log_queries.posted(code)
 
 
 def _get_notice_deadlines(stage: Stage, code: str) -> tuple[datetime, datetime]:
     """Return when a public notice's period ends and when what it announces takes effect."""
     with stage.app.app_context():
-        notice = notices.notice(code)
+        notice = log_queries.notice(code)
         assert notice.ends_at is not None
         assert notice.gate_confirmed_at is not None
         return notice.ends_at, notice.gate_confirmed_at

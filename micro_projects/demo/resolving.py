@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from random import Random
 
-from micro_projects.community.journal import queries as subjects
+from micro_projects.community.audit_trail import queries as audit_trail_queries
 from micro_projects.demo import by_code, on_paper
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.stage import Stage
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 
 VOTERS = [f"resident{n:02d}" for n in range(1, 61)] + [f"council{n:02d}" for n in range(1, 22)]
 
@@ -17,14 +17,14 @@ VOTERS = [f"resident{n:02d}" for n in range(1, 61)] + [f"council{n:02d}" for n i
 def state_of(stage: Stage, code: str) -> str:
     """Return a voting round's state, or an empty string if it does not exist yet."""
     with stage.app.app_context():
-        subject = subjects.subject("round", code)
-        return rounds.by_id(subject.id).state if subject else ""
+        subject = audit_trail_queries.subject("round", code)
+        return round_queries.by_id(subject.id).state if subject else ""
 
 
 def closing(stage: Stage, code: str) -> datetime:
     """Return a voting round's closing time."""
     with stage.app.app_context():
-        return rounds.round_or_404(code).closes_at
+        return round_queries.round_or_404(code).closes_at
 
 
 def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> None:

@@ -15,7 +15,7 @@ from micro_projects.demo import small_purchase
 from micro_projects.demo.small_batch import CUT_OFF, START, SmallBatch
 from micro_projects.demo.stage import Say, Stage
 from micro_projects.demo.tour import open_stage
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.ops.doctor import examine
@@ -88,7 +88,7 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
             staff_sign_ins=sum(path == "/sign-in" for _, path in _list_staff_posts(stage)),
             proposals=len(batch.proposals),
             approved=len(approvals),
-            tea_party_state=projects.project(batch.proposals[0]).state,
+            tea_party_state=project_queries.project(batch.proposals[0]).state,
             doctor_findings=[f"{finding.check}: {finding.what}" for finding in examine(stage.app)],
             verify_findings=[f"{check}: {fault.where}: {fault.code}" for check, fault in faults],
             submissions={

@@ -10,7 +10,7 @@ from micro_projects.demo.ideas import Idea
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.small_ideas import SMALL_IDEAS, VENUE
 from micro_projects.demo.stage import Stage
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.kernel.clock import midnight
 from micro_projects.proposals.conditions.rules import ASPECTS
 from micro_projects.web.formatting import ZONE
@@ -82,7 +82,7 @@ class SmallBatch:
         stage, notice = self.stage, f"{self.code}-{kind}"
         stage.go(stage.clock.at + timedelta(minutes=5))
         with stage.app.app_context():
-            clears_at = notices.notice(notice).gate_confirmed_at
+            clears_at = log_queries.notice(notice).gate_confirmed_at
         assert clears_at is not None
         starts_at = (clears_at + timedelta(hours=3)).astimezone(ZONE)
         session = self._call_session(starts_at)

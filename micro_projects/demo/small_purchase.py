@@ -7,9 +7,9 @@ from datetime import date, timedelta
 from micro_projects.demo import executing, proposing
 from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
-from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.web.formatting import ZONE
 
 EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体用品店", "桌布和音响租用", 35))
@@ -38,7 +38,7 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
     for login in executing.VOLUNTEERS[:4]:
         stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
     with stage.app.app_context():
-        closes = oversight.supervision(projects.project(code).id).consent_until
+        closes = oversight_queries.supervision(project_queries.project(code).id).consent_until
     stage.go(closes + timedelta(hours=10))
     due = (stage.clock.at + timedelta(days=1)).astimezone(ZONE)
     day = due.date() + timedelta(days=1)

@@ -1,7 +1,7 @@
 """Pack and unpack the demo snapshot, which is loaded instead of simulating the demo again.
 
-Its log is signed, so its dates cannot be moved: the clock resumes where the snapshot ends (`StoredOffsetClock`). Its keys
-are in the archive and therefore public.
+Its log is signed, so its dates cannot be moved: the clock resumes where the snapshot ends (`StoredOffsetClock`).
+Its keys are in the archive and therefore public.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from pathlib import Path
 
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.positions import STANDS
 
 FILE = Path(__file__).with_name("snapshot.tar.xz")

@@ -10,7 +10,7 @@ from flask import Flask
 
 from micro_projects.demo.casting import LIANHUA, Cast
 from micro_projects.demo.visitor import Page, Visitor
-from micro_projects.disclosure.sheets.making import make_due
+from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.clock import ManualClock, StoredOffsetClock
 from micro_projects.server.scheduler import tick

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from flask import Flask
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council.sessions import queries as sessions
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.demo import (
     deliberating,
     meeting,
@@ -20,7 +20,7 @@ from micro_projects.demo import (
 from micro_projects.demo.casting import EVERY, Cast
 from micro_projects.demo.positions import Stand
 from micro_projects.demo.year import FIT, Year
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.context import now
 
 PATIENCE = 90
@@ -30,14 +30,14 @@ PATIENCE = 90
 def find_round_code(app: Flask, of: Cast, year: int) -> str:
     """Return the code of the cycle's latest valid round, or of the next round if there is none."""
     with app.app_context():
-        every = rounds.of_cycle(cycles.cycle(of.code, year).id)
+        every = round_queries.of_cycle(cycle_queries.cycle(of.code, year).id)
         counting = (one.code for one in reversed(every) if one.state != "void")
         return next(counting, f"{of.code}-{year}-R{len(every) + 1}")
 
 
 def _find_live_session_code(place_id: int) -> str:
     """Return the code of the community's council session in progress, or an empty string."""
-    newest = sessions.sessions(place_id, 0, 3)
+    newest = session_queries.sessions(place_id, 0, 3)
     return next((session.code for session in newest if session.state == "open"), "")
 
 
@@ -93,7 +93,7 @@ def finish_session(year: Year) -> None:
     """Demo step: have the council decide on the remaining proposals, and post the notice (P8, P9)."""
     stage = year.stage
     with stage.app.app_context():
-        live_session = _find_live_session_code(places.place(stage.cast.code).id)
+        live_session = _find_live_session_code(place_queries.place(stage.cast.code).id)
     if live_session:
         meeting.go_on(stage, live_session, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):

@@ -51,7 +51,9 @@ def converse(stage: Stage, days: int = 12) -> str:
 
 
 def _build_survey_answers(resident_number: int) -> dict[str, str]:
-    """Return demo resident `resident_number`'s form answers to the opinion survey: those of their opinion group, with one varied."""
+    """Return demo resident `resident_number`'s form answers to the opinion survey: those of their opinion group,
+    with one varied.
+    """
     answers = list(CAMPS[resident_number % len(CAMPS)])
     answers[resident_number % len(answers)] = "adp"[resident_number % 3]
     return {f"statement-{number}": SAYS[answer] for number, answer in enumerate(answers, 1)}

@@ -24,7 +24,7 @@ from micro_projects.demo import (
 )
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.stage import Stage
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.formatting import ZONE
 
 FIRST_DAYS = {
@@ -239,7 +239,7 @@ class Year:
     def in_state(self, state: str) -> list[str]:
         """Return the codes of this cycle's proposals that are in `state`."""
         with self.stage.app.app_context():
-            return [code for code in self.codes if proposals.by_code(code).state == state]
+            return [code for code in self.codes if proposal_queries.by_code(code).state == state]
 
     def _day(self, days: int) -> datetime:
         """Return the local time `days` days after the cycle was planned."""

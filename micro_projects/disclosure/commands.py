@@ -14,10 +14,10 @@ import click
 from flask import current_app
 
 from micro_projects.disclosure.signing import actions, refusals
-from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.disclosure.signing import signer as signing
-from micro_projects.disclosure.signing import succession as log_succession
+from micro_projects.disclosure.signing import keys as signing_keys
+from micro_projects.disclosure.signing import queries as signing_queries
+from micro_projects.disclosure.signing import signer as signing_signer
+from micro_projects.disclosure.signing import succession as signing_succession
 from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require_found
@@ -35,7 +35,7 @@ def signer() -> None:
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: stop.set())
-    signing.run_signer(current_app._get_current_object(), stop)  # type: ignore[attr-defined]
+    signing_signer.run_signer(current_app._get_current_object(), stop)  # type: ignore[attr-defined]
 
 
 @click.group()
@@ -51,19 +51,19 @@ def rotate(finish: bool) -> None:
     Both keys sign until you run `log rotate --finish`, which gives readers time to switch.
     """
     folder = _require_private_key_folder()
-    with log_keys.lock_folder(folder):
+    with signing_keys.lock_folder(folder):
         head = _require_log_head()
         if finish:
             with begin_write() as now:
-                retired_key = actions.end_key(CLOCK_ACTOR, log_queries.by_id(head.id), now)
-            log_keys.destroy(folder, head.code, retired_key.number)
+                retired_key = actions.end_key(CLOCK_ACTOR, signing_queries.by_id(head.id), now)
+            signing_keys.destroy(folder, head.code, retired_key.number)
             click.echo(f"key {retired_key.number} of {head.code} signs no more")
             return
         with begin_write() as now:
             key = actions.add_key(
                 CLOCK_ACTOR,
-                log_queries.by_id(head.id),
-                lambda number: log_keys.make(folder, head.code, number, head.origin).verifier.public,
+                signing_queries.by_id(head.id),
+                lambda number: signing_keys.make(folder, head.code, number, head.origin).verifier.public,
                 now,
             )
     click.echo(f"key {key.number} of {head.code} signs from now on: {note.fingerprint(key.public)}")
@@ -81,7 +81,7 @@ def succeed(why: str | None) -> None:
     if why is None:
         raise click.UsageError("say --lost-key or --restored")
     folder, address = _require_private_key_folder(), current_app.extensions["settings"].base_url
-    begin = log_succession.after_loss if why == "lost_key" else log_succession.after_restore
+    begin = signing_succession.after_loss if why == "lost_key" else signing_succession.after_restore
     successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
     click.echo(f"the log goes on as {successor.code}; its key is made when it is first signed")
 
@@ -107,7 +107,7 @@ def add_witness(line: str, title: str) -> None:
 @witness.command("list")
 def list_witnesses() -> None:
     """List the witnesses and the last checkpoint each cosigned."""
-    for status in log_queries.witnesses(_require_log_head().id):
+    for status in signing_queries.witnesses(_require_log_head().id):
         last = status.cosignature
         when = f"{last.size} entries, {last.seen_at.isoformat()}" if last else "nothing yet"
         click.echo(f"{status.witness.name}\t{status.witness.title}\t{when}")
@@ -117,22 +117,22 @@ def list_witnesses() -> None:
 @click.argument("address")
 def ask_witness(address: str) -> None:
     """Request a cosignature of the latest checkpoint from the tlog-witness server at ADDRESS."""
-    from micro_projects.disclosure.signing import asking as log_asking  # slow to import
+    from micro_projects.disclosure.signing import witness_client  # slow to import
 
     head = _require_log_head()
-    new_count = log_asking.request_cosignature(head.code, address)
+    new_count = witness_client.request_cosignature(head.code, address)
     click.echo(f"{new_count} new cosignatures of {head.code}")
 
 
 def _require_log_head() -> LogStatus:
     """Return the current log's status. Raises `Refused` if there is no log yet."""
-    return require_found(log_queries.head(), refusals.NO_LOG_YET)
+    return require_found(signing_queries.head(), refusals.NO_LOG_YET)
 
 
 def _require_private_key_folder() -> Path:
     """Return the key directory. Print an error and exit with status 2 if other accounts can read it."""
     folder: Path = current_app.extensions["settings"].keys
-    if line := log_keys.exposed(folder):
+    if line := signing_keys.exposed(folder):
         click.echo(line, err=True)
         sys.exit(2)
     return folder

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from micro_projects.disclosure.boards import rules as down_rules
-from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.boards import rules as board_rules
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.kernel.disclosure import DisclosureKind
@@ -189,7 +189,7 @@ KINDS = (
 
 CODES = {
     "cause": {"all": N_("整个系统停了"), "pages": N_("网页打不开")},
-    "damage": down_rules.WHAT,
+    "damage": board_rules.WHAT,
     "extended_for": {
         "calendar": N_("工作日改为放假"),
         "outage": N_("系统无法访问"),
@@ -202,7 +202,7 @@ CODES = {
         "lost_key": N_("密钥丢失"),
         "restored": N_("恢复了较早的备份"),
     },
-    "lot.purpose": lots.PURPOSES,
+    "lot.purpose": random_draws.PURPOSES,
     "objection.against": {"procedure": N_("程序")},
     "objection.channel": objection_rules.CHANNELS,
     "objection.office": objection_rules.OFFICES,

@@ -6,22 +6,21 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, exists
 
-from micro_projects.community.letters import hooks as followers
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import hookspecs as place_hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.inbox import hooks as inbox_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import hookspecs as place_hookspecs
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure import desk
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.facts import own_parts
+from micro_projects.disclosure import hookspecs, tasks
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import Notice, RandomDraw
-from micro_projects.disclosure.notices import actions, previewing
-from micro_projects.disclosure.objections import handling as objection_handling
+from micro_projects.disclosure.notices import actions, preview_page
+from micro_projects.disclosure.objections import handler_assignment
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.redactions.queries import sentence_entered, sentence_withheld
@@ -29,7 +28,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import build_message
 
 PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(pool)s，任何名册内居民都可以提出异议。")
@@ -55,10 +54,10 @@ def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Noti
             "cycle": cycle.code,
             "pack": canonical.load(cycle.pack_json.encode()),
             "pack_hash": cycle.pack_hash.hex(),
-            "phases": standing.phases_of(cycle),
-            "roll": people.roll_size(cycle.place_id),
+            "phases": event_listeners.phases_of(cycle),
+            "roll": people_queries.roll_size(cycle.place_id),
             "year": cycle.year,
-            **({"correction": own_parts.mark_user_text(answer)} if answer else {}),
+            **({"correction": redactable_parts.mark_user_text(answer)} if answer else {}),
         },
         supersedes=supersedes,
         reason_code="fact" if supersedes else None,
@@ -67,7 +66,7 @@ def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Noti
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """Repost the cycle rules (C1) after an upheld objection, with the reply as the correction."""
-    post_ruleset_notice(cycles.by_id(subject_id), by, now, supersedes=notice)
+    post_ruleset_notice(cycle_queries.by_id(subject_id), by, now, supersedes=notice)
 
 
 def is_panel_draw_needed() -> ColumnElement[bool]:
@@ -81,24 +80,24 @@ def is_panel_draw_needed() -> ColumnElement[bool]:
 
 BINDINGS = (
     # Bound here because the notifications package is in a lower layer and cannot import these events.
-    disclosure_hooks.entry_disclosed.bind("project", followers.notify_of_disclosure),
-    disclosure_hooks.notice_posted.bind(followers.notify_of_notice),
-    disclosure_hooks.select_lot_needed.bind("panel", is_panel_draw_needed),
-    disclosure_hooks.apply_upheld_objection.bind("cycle", objection_upheld),
-    letter_hooks.select_logged_message.bind(sentence_entered),
-    letter_hooks.select_message_withheld.bind(sentence_withheld),
-    web_hooks.list_desk_items.bind("notices", desk.items),
-    web_hooks.render_disclosure_preview.bind(previewing.page),
-    cycle_hooks.cycle_opened.bind(post_ruleset_notice),
-    cycle_hooks.cycle_opened.bind(standing.cycle_opened),
-    cycle_hooks.cycle_postponed.bind(standing.cycle_postponed),
-    cycle_hooks.cycle_ended.bind(standing.cycle_ended),
-    cycle_hooks.check_cycle_unfinished.bind(log_queries.unfinished),
-    cycle_hooks.select_cycle_unfinished.bind(log_queries.cycle_waits),
-    place_hooks.calendar_created.bind(standing.calendar_made),
-    people_hooks.roll_created.bind(standing.roll_drawn_up),
-    people_hooks.role_granted.bind(standing.role_given),
-    people_hooks.role_ended.bind(standing.role_ended),
-    people_hooks.password_reset.bind(standing.password_reset),
-    disclosure_hooks.lot_drawn.bind("panel", objection_handling.seat_panel),
+    hookspecs.entry_disclosed.bind("project", inbox_hooks.notify_of_disclosure),
+    hookspecs.notice_posted.bind(inbox_hooks.notify_of_notice),
+    hookspecs.select_lot_needed.bind("panel", is_panel_draw_needed),
+    hookspecs.apply_upheld_objection.bind("cycle", objection_upheld),
+    inbox_hookspecs.select_logged_message.bind(sentence_entered),
+    inbox_hookspecs.select_message_withheld.bind(sentence_withheld),
+    web_hookspecs.list_desk_items.bind("notices", tasks.items),
+    web_hookspecs.render_disclosure_preview.bind(preview_page.page),
+    cycle_hookspecs.cycle_opened.bind(post_ruleset_notice),
+    cycle_hookspecs.cycle_opened.bind(event_listeners.cycle_opened),
+    cycle_hookspecs.cycle_postponed.bind(event_listeners.cycle_postponed),
+    cycle_hookspecs.cycle_ended.bind(event_listeners.cycle_ended),
+    cycle_hookspecs.check_cycle_unfinished.bind(log_queries.unfinished),
+    cycle_hookspecs.select_cycle_unfinished.bind(log_queries.cycle_waits),
+    place_hookspecs.calendar_created.bind(event_listeners.calendar_made),
+    people_hookspecs.roll_created.bind(event_listeners.roll_drawn_up),
+    people_hookspecs.role_granted.bind(event_listeners.role_given),
+    people_hookspecs.role_ended.bind(event_listeners.role_ended),
+    people_hookspecs.password_reset.bind(event_listeners.password_reset),
+    hookspecs.lot_drawn.bind("panel", handler_assignment.seat_panel),
 )

@@ -8,19 +8,19 @@ from datetime import datetime
 
 from flask import current_app
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.journal.queries import newest_act
-from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.disclosure.log import drawing, queries
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.queries import newest_act
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
+from micro_projects.disclosure.extensions import actions as extension_actions
+from micro_projects.disclosure.extensions import queries as extension_queries
+from micro_projects.disclosure.extensions.uptime_models import Outage
+from micro_projects.disclosure.log import draw_completion, queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions, reminder_jobs
-from micro_projects.disclosure.objections import bearing, handling
-from micro_projects.disclosure.objections import deciding as objection_deciding
+from micro_projects.disclosure.objections import conflict_queries, handler_assignment
+from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.disclosure.periods import actions as extension_actions
-from micro_projects.disclosure.periods import queries as extension_queries
-from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.redactions.jobs import JOBS as REDACTION_JOBS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -70,9 +70,9 @@ class _ConflictCheckQueue:
         """
         is_first_run, since = self.since is None, (now.date(), now.hour, newest_act(now))
         if since != self.since:
-            self.since, self.left = since, [*dict.fromkeys([*self.left, *bearing.handlers()])]
+            self.since, self.left = since, [*dict.fromkeys([*self.left, *conflict_queries.handlers()])]
         conflicts = {
-            handler_id: bearing.list_conflicted_objections(handler_id)
+            handler_id: conflict_queries.list_conflicted_objections(handler_id)
             for handler_id in self.left[: None if is_first_run else HANDLERS_IN_A_TICK]
         }
         self.left = [
@@ -94,7 +94,7 @@ def overdue(now: datetime) -> Iterator[Due]:
     late = objection_queries.overdue(now)
     yield from _to_due_items(late)
     for objection in dict.fromkeys(
-        [*handling.list_with_departed_handler(now), *_get_conflict_check_queue().set_aside(now)]
+        [*handler_assignment.list_with_departed_handler(now), *_get_conflict_check_queue().set_aside(now)]
     ):
         if objection not in late:
             yield Due(
@@ -105,7 +105,9 @@ def overdue(now: datetime) -> Iterator[Due]:
 def escalate(due: Due, now: datetime) -> None:
     """Escalate an overdue objection, or replace its handler if the item's key ends in `:aside`."""
     reassign = (
-        objection_deciding.replace_handler if due.key.endswith(":aside") else objection_deciding.escalate
+        objection_decision_actions.replace_handler
+        if due.key.endswith(":aside")
+        else objection_decision_actions.escalate
     )
     reassign(CLOCK_ACTOR, _load_objection(due), now)
 
@@ -117,7 +119,7 @@ def unappealed(now: datetime) -> Iterator[Due]:
 
 def lapse(due: Due, now: datetime) -> None:
     """Close a rejected objection that was not appealed in time."""
-    objection_deciding.lapse(CLOCK_ACTOR, _load_objection(due), now)
+    objection_decision_actions.lapse(CLOCK_ACTOR, _load_objection(due), now)
 
 
 def _to_due_items(objections: Sequence[Objection]) -> Iterator[Due]:
@@ -195,7 +197,7 @@ JOBS = (
         turns_on=lambda now: (newest_act(now), _get_conflict_check_queue().asked),
     ),
     Job("notice.gate", find_releasable_holds, open_gate, among=any_of(queries.select_releasable(NOW))),
-    drawing.JOB,
+    draw_completion.JOB,
     *reminder_jobs.JOBS,
     *REDACTION_JOBS,
 )

@@ -9,21 +9,21 @@ from typing import Any
 from flask import jsonify, redirect, render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.boards import queries as down_queries
-from micro_projects.disclosure.boards import rules as down_rules
-from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.part_words import part_name
+from micro_projects.disclosure.boards import queries as board_queries
+from micro_projects.disclosure.boards import rules as board_rules
+from micro_projects.disclosure.extensions import queries as extension_queries
+from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.facts.part_labels import part_name
 from micro_projects.disclosure.forms import ReportPosted
 from micro_projects.disclosure.log import queries
-from micro_projects.disclosure.log.kinds import KINDS
-from micro_projects.disclosure.notices import actions, page_queries, showing
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.notices import actions, display, page_queries
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
-from micro_projects.disclosure.periods import queries as extension_queries
-from micro_projects.disclosure.sheets import data as sheet_data
-from micro_projects.disclosure.sheets import queries as sheet_queries
+from micro_projects.disclosure.printouts import data as printout_data
+from micro_projects.disclosure.printouts import queries as printout_queries
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web import paging
@@ -47,21 +47,21 @@ def notice(code: str) -> Any:
     objections = objection_queries.of_notice(page.notice.id)
     parts = page_queries.parts(page.entry)
     facts = page_queries.facts_of(parts)
-    state = showing.state(page.notice, subjects, bool(reports), at)
+    state = display.state(page.notice, subjects, bool(reports), at)
     return render_template(
         "disclosure/notice.html",
         **page._asdict(),
-        title=showing.title(page.notice),
-        sentence=showing.sentence(page.entry),
+        title=display.title(page.notice),
+        sentence=display.sentence(page.entry),
         state=state,
         owed=page.was_down
         and state.word == "waiting"
         and extension_queries.awaits_extension(page.notice, at),
         kind=KINDS[page.notice.kind],
         said=facts,
-        glance=facts_view.overview(facts or {}),
-        block=showing.content(page.entry.kind, facts or {}),
-        pack=showing.format_ruleset(facts or {}),
+        glance=fact_layout.overview(facts or {}),
+        block=display.content(page.entry.kind, facts or {}),
+        pack=display.format_ruleset(facts or {}),
         limits=page.of_cycle and page.of_cycle.pack,
         parts=parts,
         part_name=part_name,
@@ -76,7 +76,7 @@ def notice(code: str) -> Any:
         extensions=extension_queries.of_notice(page.notice.id),
         words=objection_rules,
         reports=reports,
-        down_words=down_rules.WHAT,
+        down_words=board_rules.WHAT,
         siblings=page_queries.siblings(page.notice),
         sheets=page.sheets(parts),
         works=may(get_actor_or_none(), "notice.report_posted", page.notice.place_id, page.notice.path),
@@ -108,14 +108,14 @@ def notice_json(code: str) -> Any:
 @allow("notice.read")
 def of_place(place: str) -> Any:
     """Show an area's notices, with those open to objections first."""
-    area = places.place(place)
+    area = place_queries.place(place)
     rank, _, number = paging.after().partition("-")
     last = parse_integer(number)
     after = (int(rank), last) if rank in ("0", "1") and last is not None else None
     rows = page_queries.listed(area.path, now(), after, paging.SIZE + 1)
     page = paging.page(rows, lambda row: f"{row.rank}-{row.notice.id}")
     return render_template(
-        "disclosure/list.html", place=area, page=page, showing=showing, first=after is None
+        "disclosure/list.html", place=area, page=page, showing=display, first=after is None
     )
 
 
@@ -169,12 +169,12 @@ def _render_report_form(notice_row: Any, form: ReportPosted, refused: Refused | 
         notice=notice_row,
         form=form,
         extra=extra,
-        title=showing.title(notice_row),
-        boards=down_queries.boards(notice_row.place_id),
-        sheets=sheet_queries.forms_made(notice_row.id),
+        title=display.title(notice_row),
+        boards=board_queries.boards(notice_row.place_id),
+        sheets=printout_queries.forms_made(notice_row.id),
         lacking=[
             f"{char}（U+{ord(char):04X}）"
-            for char in sheet_data.find_unprintable_chars(page_queries.load_notice_page(notice_row.code))
+            for char in printout_data.find_unprintable_chars(page_queries.load_notice_page(notice_row.code))
         ],
     )
 

@@ -3,7 +3,9 @@
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 
 PROVIDER = role("contractor", "worker", "officer")
-"""Staff qualify only for their own purchase or a provider that works on paper: see `parties.get_represented_contractor`."""
+"""Staff qualify only for their own purchase or a provider that works on paper: see
+`parties.get_represented_contractor`.
+"""
 
 ACTS = {
     "project.read": ANYONE,

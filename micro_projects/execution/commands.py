@@ -7,12 +7,12 @@ from typing import IO
 
 import click
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import NO_SUCH_LOGIN
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.imported import actions
+from micro_projects.execution.imported.ledger_parser import AMOUNTS, read_ledger
 from micro_projects.execution.imported.planning import plan_import
-from micro_projects.execution.imported.reading import AMOUNTS, read_ledger
 from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require_found
@@ -42,9 +42,9 @@ def import_ledger(
     """Import an office's project ledger. Projects that are already there are skipped."""
     by = CLOCK_ACTOR
     if login:
-        account = require_found(people.account(login), NO_SUCH_LOGIN)
-        by = require_found(people.actor(account.person_id, now()), NO_SUCH_LOGIN)
-    communities = [places.named(community)] if community else places.communities()
+        account = require_found(people_queries.account(login), NO_SUCH_LOGIN)
+        by = require_found(people_queries.actor(account.person_id, now()), NO_SUCH_LOGIN)
+    communities = [place_queries.named(community)] if community else place_queries.communities()
     choices = read_command_choices(LEDGER, columns)
     with explain_refusal(LEDGER):
         ledger = read_ledger(file.read(LARGEST + 1), choices)

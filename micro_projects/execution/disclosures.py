@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from micro_projects.disclosure.objections.rules import OUTCOMES
-from micro_projects.execution.ending import disclosures as ending_disclosures
-from micro_projects.execution.firms.rules import GROUNDS
+from micro_projects.execution.contractors.rules import GROUNDS
 from micro_projects.execution.imported import disclosures as imported_disclosures
 from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.execution.purchases.rules import METHODS
+from micro_projects.execution.termination import disclosures as termination_disclosures
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 
@@ -228,10 +228,10 @@ KINDS = (
         N_("工作人员替承接单位录入纸质材料时，公开代录人和材料的校验值。"),
         "project.enter_paper",
     ),
-    *ending_disclosures.KINDS,
+    *termination_disclosures.KINDS,
 )
 
-CODES = ending_disclosures.CODES | {
+CODES = termination_disclosures.CODES | {
     **imported_disclosures.CODES,
     "holder": HOLDERS,
     "method": {"single": N_("一家报价"), "several": N_("多家报价"), **METHODS},

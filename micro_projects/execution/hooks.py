@@ -10,56 +10,54 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import Select, select
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.deliberation.council import hookspecs as council_hooks
-from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.deliberation.council import hookspecs as council_hookspecs
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.notices.actions import shut_gates
-from micro_projects.execution import clock_queries
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs, job_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors import suspension_actions
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.desk import list_tasks
-from micro_projects.execution.ending import termination_actions
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
-from micro_projects.execution.imported.desk import list_opening_tasks
+from micro_projects.execution.imported.tasks import list_opening_tasks
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions as procurement_award_actions
-from micro_projects.execution.procurement import newcomer_actions
+from micro_projects.execution.procurement import award_actions, role_change_actions
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement.tie_queries import tied_to_winner
+from micro_projects.execution.procurement.conflict_queries import tied_to_winner
 from micro_projects.execution.project import (
     actions,
-    asked_queries,
     award_queries,
+    hook_queries,
     overdue_actions,
     queries,
-    waiting,
+    task_actions,
 )
-from micro_projects.execution.project.disclosing import as_corrected
+from micro_projects.execution.project.disclosure_actions import as_corrected
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement.models import Termination
+from micro_projects.execution.tasks import list_tasks
+from micro_projects.execution.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject, SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.proposal.life import ANSWERS_NOW
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.status_labels import ANSWERS_NOW
 from micro_projects.web import context
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
@@ -77,33 +75,33 @@ def _select_projects(ids: Sequence[int]) -> Select[Project]:
 
 def interested(subject_id: int) -> set[int]:
     """Return the ids of people with an interest in a project: proposal authors and contractor representatives."""
-    return asked_queries.interested(subject_id)
+    return hook_queries.interested(subject_id)
 
 
 def contractor_codes(subject_id: int) -> set[str]:
     """Return the credit codes of a project's contractors; council members employed by them must recuse."""
-    return asked_queries.get_contractor_credit_codes(subject_id)
+    return hook_queries.get_contractor_credit_codes(subject_id)
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
     """Return the map coordinates of a project, taken from its proposal, or None."""
     proposal_id = queries.by_id(subject_id).proposal_id
-    return proposal_hooks.get_location("proposal", proposal_id) if proposal_id else None
+    return proposal_hookspecs.get_location("proposal", proposal_id) if proposal_id else None
 
 
 def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
     """Return the amounts of the variations awaiting the council, keyed by project id."""
-    return asked_queries.variation_amounts(ids)
+    return hook_queries.variation_amounts(ids)
 
 
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
     """Create the project for an approved proposal (P14) and commit its money (X1)."""
-    cost = asked_queries.resolved_cost(proposal.id)
+    cost = hook_queries.resolved_cost(proposal.id)
     if cost is None:
-        cost = opinions.price(proposal.id)
+        cost = opinion_queries.price(proposal.id)
     if cost is None:
         cost = proposal.estimate
-    actions.create_project(proposal, cost, asked_queries.location(proposal.id, proposal.version), by, now)
+    actions.create_project(proposal, cost, hook_queries.location(proposal.id, proposal.version), by, now)
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
@@ -117,7 +115,9 @@ def waits_for(subject_id: int, notice: Any) -> bool:
     if notice.kind != "E1":
         return True
     award = award_queries.award(subject_id)
-    return award is not None and firm_queries.suspended_until(award.contractor_id, context.now()) is None
+    return (
+        award is not None and contractor_queries.suspended_until(award.contractor_id, context.now()) is None
+    )
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
@@ -126,17 +126,17 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     """
     project = queries.by_id(subject_id)
     if kind == "E1" and project.state == "procuring" and procurement_queries.is_award_effective(project.id):
-        if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
+        if not award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
             contract_actions.open_signing_task(project, now)
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
-    elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
+    elif kind == "E3" and project.state == "settling" and not task_actions.is_open(project, "settle"):
         # The task was closed while the corrected notice was posted.
-        waiting.open_task(project, "settle", "finance", now)
+        task_actions.open_task(project, "settle", "finance", now)
     elif kind == "E6":
         variation_actions.apply_after_notice(project, by, now)
     elif kind == "E7":
-        firm_suspension_actions.impose_after_notice(project, by, now)
+        suspension_actions.impose_after_notice(project, by, now)
     if kind in overdue_actions.BEHIND.values():
         overdue_actions.recompute_deadlines(by, project, now)
 
@@ -149,13 +149,13 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     if outcome != "fact":
         shut_gates([as_corrected(notice, project)], [project.id])
     if notice.kind == "E1":
-        procurement_award_actions.award_upheld(by, project, outcome, notice, now)
+        award_actions.award_upheld(by, project, outcome, notice, now)
     elif notice.kind == "E3":
         acceptance_actions.acceptance_upheld(by, project, outcome, notice, now)
     elif notice.kind == "E6":
         variation_actions.variation_upheld(by, project, outcome, notice, now)
     elif notice.kind == "E7":
-        firm_suspension_actions.suspension_upheld(by, project, outcome, notice, now)
+        suspension_actions.suspension_upheld(by, project, outcome, notice, now)
 
 
 FREEZING = ("money.frozen", "money.thawed")
@@ -175,14 +175,14 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
 def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
     """Adjust the deadlines of a cycle's projects when its funds are frozen or unfrozen."""
     if kind in FREEZING:
-        for project in clock_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
+        for project in job_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
             overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, at)
 
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for a community's variations that await a council motion."""
-    pending = asked_queries.variations_for_council(place_id)
-    until = waiting.get_deadlines([project for project, _ in pending], "vary_council")
+    pending = hook_queries.variations_for_council(place_id)
+    until = task_actions.get_deadlines([project for project, _ in pending], "vary_council")
     return [
         AgendaDue(
             project.ref,
@@ -235,8 +235,8 @@ def _describe_contractor_response(termination: Termination) -> Sentence | str:
 
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for proposed terminations whose contractor has responded or run out of time."""
-    pending = asked_queries.terminations_for_council(place_id, now)
-    until = waiting.get_deadlines([project for project, _ in pending], "terminate_council")
+    pending = hook_queries.terminations_for_council(place_id, now)
+    until = task_actions.get_deadlines([project for project, _ in pending], "terminate_council")
     return [
         AgendaDue(
             project.ref,
@@ -261,7 +261,7 @@ def terminate_decided(subject_id: int, choice: str, by: Actor, now: datetime) ->
 
 def cycle_unfinished(cycle_id: int) -> bool:
     """Return whether the cycle has an unfinished project or an advance still to be repaid."""
-    return asked_queries.is_unfinished(cycle_id)
+    return hook_queries.is_unfinished(cycle_id)
 
 
 def describe_proposal_project(proposal_id: int) -> dict[str, str] | None:
@@ -269,7 +269,7 @@ def describe_proposal_project(proposal_id: int) -> dict[str, str] | None:
     state = db.session.get_one(Proposal, proposal_id).state  # Already loaded on the proposal page.
     if state not in ("approved", "urgent", "ratified", "not_ratified"):
         return None
-    project = asked_queries.of_proposal(proposal_id)
+    project = hook_queries.of_proposal(proposal_id)
     if project is None:
         return None
     status_text = ENDED.get(project.state, None if state == "approved" else ANSWERS_NOW[state])
@@ -291,33 +291,33 @@ ENDED = {
 
 
 BINDINGS = (
-    letter_hooks.describe_subjects.bind("project", describe),
-    journal_hooks.find_interested_people.bind("project", interested),
-    disclosure_hooks.select_has_interest.bind("project", asked_queries.has_interest_in),
-    council_hooks.list_involved_firms.bind("project", contractor_codes),
-    file_hooks.check_file_owner.bind("project", asked_queries.owns_file),
-    proposal_hooks.get_location.bind("project", site),
-    disclosure_hooks.check_waits_for_notice.bind("project", waits_for),
-    council_hooks.get_motion_amounts.bind("project.vary", vary_amounts),
-    disclosure_hooks.apply_upheld_objection.bind("project", objection_upheld),
-    cycle_hooks.list_due_motions.bind("project.vary", vary_due),
-    cycle_hooks.apply_motion_decision.bind("project.vary", vary_decided),
-    cycle_hooks.list_due_motions.bind("project.terminate", terminate_due),
-    cycle_hooks.apply_motion_decision.bind("project.terminate", terminate_decided),
-    conduct_hooks.get_contributions.bind("impression", acceptance_queries.load_feedback_texts),
-    file_hooks.select_sole_file_reader.bind("impression", acceptance_queries.photo_only_for),
-    conduct_hooks.get_contribution_photo.bind("impression", acceptance_queries.photo_of),
-    web_hooks.list_desk_items.bind("projects", list_tasks),
-    web_hooks.list_desk_items.bind("imported", list_opening_tasks),
-    project_hooks.find_tied_people.bind(tied_to_winner),
-    proposal_hooks.proposal_approved.bind(proposal_approved),
-    disclosure_hooks.notice_released.bind("project", gate_opened),
-    disclosure_hooks.entry_disclosed.bind("project", disclosed),
-    disclosure_hooks.entry_disclosed.bind("cycle", disclosed_of_cycle),
-    cycle_hooks.check_cycle_unfinished.bind(cycle_unfinished),
-    cycle_hooks.select_cycle_unfinished.bind(asked_queries.cycle_waits),
-    proposal_hooks.collect_proposal_history.bind(describe_proposal_project),
-    web_hooks.backup_restored.bind(procurement_actions.notify_bidders_of_restore),
-    people_hooks.role_granted.bind(newcomer_actions.record_new_holder_conflicts),
-    people_hooks.role_ended.bind(newcomer_actions.after_leaving),
+    inbox_hookspecs.describe_subjects.bind("project", describe),
+    audit_trail_hookspecs.find_interested_people.bind("project", interested),
+    disclosure_hookspecs.select_has_interest.bind("project", hook_queries.has_interest_in),
+    council_hookspecs.list_involved_firms.bind("project", contractor_codes),
+    file_hookspecs.check_file_owner.bind("project", hook_queries.owns_file),
+    proposal_hookspecs.get_location.bind("project", site),
+    disclosure_hookspecs.check_waits_for_notice.bind("project", waits_for),
+    council_hookspecs.get_motion_amounts.bind("project.vary", vary_amounts),
+    disclosure_hookspecs.apply_upheld_objection.bind("project", objection_upheld),
+    cycle_hookspecs.list_due_motions.bind("project.vary", vary_due),
+    cycle_hookspecs.apply_motion_decision.bind("project.vary", vary_decided),
+    cycle_hookspecs.list_due_motions.bind("project.terminate", terminate_due),
+    cycle_hookspecs.apply_motion_decision.bind("project.terminate", terminate_decided),
+    moderation_hookspecs.get_contributions.bind("impression", acceptance_queries.load_feedback_texts),
+    file_hookspecs.select_sole_file_reader.bind("impression", acceptance_queries.photo_only_for),
+    moderation_hookspecs.get_contribution_photo.bind("impression", acceptance_queries.photo_of),
+    web_hookspecs.list_desk_items.bind("projects", list_tasks),
+    web_hookspecs.list_desk_items.bind("imported", list_opening_tasks),
+    hookspecs.find_tied_people.bind(tied_to_winner),
+    proposal_hookspecs.proposal_approved.bind(proposal_approved),
+    disclosure_hookspecs.notice_released.bind("project", gate_opened),
+    disclosure_hookspecs.entry_disclosed.bind("project", disclosed),
+    disclosure_hookspecs.entry_disclosed.bind("cycle", disclosed_of_cycle),
+    cycle_hookspecs.check_cycle_unfinished.bind(cycle_unfinished),
+    cycle_hookspecs.select_cycle_unfinished.bind(hook_queries.cycle_waits),
+    proposal_hookspecs.collect_proposal_history.bind(describe_proposal_project),
+    web_hookspecs.backup_restored.bind(procurement_actions.notify_bidders_of_restore),
+    people_hookspecs.role_granted.bind(role_change_actions.record_new_holder_conflicts),
+    people_hookspecs.role_ended.bind(role_change_actions.after_leaving),
 )

@@ -5,19 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date, datetime
 
-from micro_projects.community.journal.waiting import NOW, TODAY, any_of
+from micro_projects.community.audit_trail.time_placeholders import NOW, TODAY, any_of
 from micro_projects.disclosure.log.queries import last_entry_position
-from micro_projects.execution import clock_queries
-from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
+from micro_projects.execution import job_queries
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import award_actions
-from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.procurement import sealing as procurement_sealing
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import overdue_actions, queries
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.warranty import actions
+from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -28,7 +30,7 @@ from micro_projects.web.formatting import ZONE
 
 def progress(now: datetime) -> Iterator[Due]:
     """Yield a due item for each past month for which a contracted project lacks its progress notice (E2)."""
-    for project_id, start, end in clock_queries.to_report(now):
+    for project_id, start, end in job_queries.to_report(now):
         yield Due(f"{project_id}:{start:%Y-%m}", end)
 
 
@@ -42,7 +44,7 @@ def disclose_progress(due: Due, now: datetime) -> None:
 
 def overdue(now: datetime) -> Iterator[Due]:
     """Yield a due item for each project task that has become overdue."""
-    for wait_id, due_at in clock_queries.overdue(now):
+    for wait_id, due_at in job_queries.overdue(now):
         yield Due(f"{wait_id}:{due_at:%Y-%m-%dT%H:%M}", due_at)
 
 
@@ -54,30 +56,30 @@ def disclose_overdue(due: Due, now: datetime) -> None:
 
 def retention(now: datetime) -> Iterator[Due]:
     """Yield a due item for each project whose warranty has ended with retention still held."""
-    for project_id, until in db.session.execute(clock_queries.select_retention(now.astimezone(ZONE).date())):
+    for project_id, until in db.session.execute(job_queries.select_retention(now.astimezone(ZONE).date())):
         yield Due(str(project_id), midnight(until, ZONE))
 
 
 def tell_retention(due: Due, now: datetime) -> None:
     """Notify the contractors of the project identified by `due` that they may request their retention."""
-    retention_actions.notify_retention_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    actions.notify_retention_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def find_unclaimed_repairs(now: datetime) -> Iterator[Due]:
     """Yield a due item for each repair order whose payment was not requested in time."""
-    for repair_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
-        yield Due(str(repair_id), at + retention_queries.ASKED_WITHIN)
+    for repair_id, at in db.session.execute(job_queries.select_unasked_mendings(now)):
+        yield Due(str(repair_id), at + warranty_queries.ASKED_WITHIN)
 
 
 def lapse_repair_order(due: Due, now: datetime) -> None:
     """Let the repair order identified by `due` lapse."""
     repair = db.session.get_one(RepairOrder, int(due.key))
-    retention_actions.lapse_repair_order(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
+    actions.lapse_repair_order(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
 
 
 def suspended_awards(now: datetime) -> Iterator[Due]:
     """Yield a due item for each award that awaits a contract while its contractor is suspended."""
-    since = {row[0]: row[1] for row in db.session.execute(clock_queries.select_suspended_awards(now))}
+    since = {row[0]: row[1] for row in db.session.execute(job_queries.select_suspended_awards(now))}
     for award_id, at in since.items():
         yield Due(str(award_id), at)
 
@@ -90,7 +92,7 @@ def drop_award(due: Due, now: datetime) -> None:
 
 def left_running(now: datetime) -> Iterator[Due]:
     """Yield a due item for each terminated project with an open task, pause or variation."""
-    for project_id, since in db.session.execute(clock_queries.select_left_running()):
+    for project_id, since in db.session.execute(job_queries.select_left_running()):
         yield Due(str(project_id), since)
 
 
@@ -104,9 +106,9 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
     Keys are left over after a termination, a rollback or a crash during the opening.
     """
-    if procurement_keys.pairs().empty():
+    if procurement_sealing.pairs().empty():
         return
-    for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
+    for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
         yield Due(file.name, now)
 
 
@@ -115,7 +117,7 @@ def destroy_key(due: Due, now: datetime) -> None:
 
     It is checked again under the write lock, because a new invitation's key exists before its row.
     """
-    for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
+    for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
         if file.name == due.key:
             atomic_file.shred(file)
 
@@ -126,22 +128,22 @@ JOBS = (
         "project.drop_award",
         suspended_awards,
         drop_award,
-        among=any_of(clock_queries.select_suspended_awards(NOW)),
+        among=any_of(job_queries.select_suspended_awards(NOW)),
     ),
     Job("project.overdue", overdue, disclose_overdue, among=ProjectTask.met_at.is_(None)),
     Job(
         "project.retention",
         retention,
         tell_retention,
-        among=any_of(clock_queries.select_retention(TODAY)),
+        among=any_of(job_queries.select_retention(TODAY)),
     ),
     Job(
         "project.mending",
         find_unclaimed_repairs,
         lapse_repair_order,
-        among=any_of(clock_queries.select_unasked_mendings(NOW)),
+        among=any_of(job_queries.select_unasked_mendings(NOW)),
     ),
-    Job("project.clear_up", left_running, clear_up, among=any_of(clock_queries.select_left_running())),
+    Job("project.clear_up", left_running, clear_up, among=any_of(job_queries.select_left_running())),
     Job(
         "project.progress",
         progress,

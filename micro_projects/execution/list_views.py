@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import card_queries
 from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.text import clean_line
-from micro_projects.proposals.points import queries as points
-from micro_projects.proposals.points.showing import Row, build_map_display
+from micro_projects.proposals.locations import queries as location_queries
+from micro_projects.proposals.locations.display import Row, build_map_display
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -28,7 +28,7 @@ SORTS = {"": N_("最近的年度在前"), "dearest": N_("金额从高到低"), "
 @allow("project.read")
 def list_projects(place: str) -> str:
     """List a community's projects of all years."""
-    return render_projects(places.community(place), None)
+    return render_projects(place_queries.community(place), None)
 
 
 def render_projects(community: Place, cycle: Cycle | None) -> str:
@@ -54,7 +54,7 @@ def render_projects(community: Place, cycle: Cycle | None) -> str:
         cycle=cycle,
         rows=page.rows,
         wanted=filters,
-        map=build_map_display(markers, points.by_codes([row.code for row in page.rows])),
+        map=build_map_display(markers, location_queries.by_codes([row.code for row in page.rows])),
         parts=[
             (label, build_list_url(part=key), key == filters.stage) for key, label in list_options(STAGES)
         ],

@@ -12,21 +12,21 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.letters.queries import follows
-from micro_projects.disclosure.log.kinds import KINDS
+from micro_projects.community.inbox.queries import follows
+from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.objections import holds as objection_holds
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.milestones import plan as milestone_plan
-from micro_projects.execution.offers import ButtonContext, list_buttons
+from micro_projects.execution import hookspecs
+from micro_projects.execution.action_buttons import ButtonContext, list_buttons
+from micro_projects.execution.milestones import timeline as milestone_timeline
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement.tie_queries import barred_from
+from micro_projects.execution.procurement.conflict_queries import barred_from
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
 from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.project.news import list_news
-from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.project.task_actions import ASKS
 from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -68,7 +68,9 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     percent_done = rules.progress([(milestone.weight, milestone.state) for milestone in milestones])
     waits = [describe_task(task, now, project.purchase) for task in queries.list_open_tasks(project.id)]
     plan = (
-        milestone_plan.plan(contract, milestones, page.pause.at if page.pause else now) if contract else None
+        milestone_timeline.plan(contract, milestones, page.pause.at if page.pause else now)
+        if contract
+        else None
     )
     return {
         "whole": page,
@@ -80,7 +82,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "news": list_news(project),
         "following": actor is not None and follows(actor.id, project.id),
         "plan": plan,
-        "rows": milestone_plan.shortened(plan.rows, FEW) if plan else [],
+        "rows": milestone_timeline.shortened(plan.rows, FEW) if plan else [],
         "photo": next((line for line in reversed(lines) if line.photo), None),
         "flow": _build_money_flow(page),
         "paying": len(button_context.payments),
@@ -89,11 +91,11 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "waits": [task for task in waits if not task["late"]],
         "notices": [(notice, _(KINDS[notice.kind].name)) for notice in reversed(button_context.notices)],
         "findings": [
-            finding for group in project_hooks.collect_project_findings.emit(project.id) for finding in group
+            finding for group in hookspecs.collect_project_findings.emit(project.id) for finding in group
         ],
         "offers": list_buttons(button_context, actor, now),
         "pages_about": [
-            link for group in project_hooks.collect_project_links.emit(project, actor) for link in group
+            link for group in hookspecs.collect_project_links.emit(project, actor) for link in group
         ],
         "milestone_states": MILESTONE_STATES,
         "faults": settlement_rules.FAULTS,

@@ -6,11 +6,11 @@ from typing import Any
 
 from flask import render_template
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.funds import rules as ledger_rules
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.funds import rules as funds_rules
 from micro_projects.execution.list_views import render_projects
 from micro_projects.execution.pages import project_page
 from micro_projects.execution.project import page_queries
@@ -35,9 +35,9 @@ def postings(code: str) -> Any:
         "execution/postings.html",
         whole=page,
         project=page.project,
-        lines=ledger.all_of(page.project.id),
-        accounts=ledger_rules.ACCOUNTS,
-        acts=ledger_rules.ACT_WORDS,
+        lines=funds_queries.all_of(page.project.id),
+        accounts=funds_rules.ACCOUNTS,
+        acts=funds_rules.ACT_WORDS,
     )
 
 
@@ -45,4 +45,4 @@ def postings(code: str) -> Any:
 @allow("project.read")
 def projects(place: str, year: Slug) -> Any:
     """List a cycle's projects with their progress, paginated."""
-    return render_projects(places.place(place), cycles.cycle(place, year))
+    return render_projects(place_queries.place(place), cycle_queries.cycle(place, year))

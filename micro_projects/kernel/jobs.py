@@ -36,8 +36,8 @@ class Job:
     remaining work itself.
 
     `among` is an SQL condition that some row satisfies whenever anything is due, or a function that builds it after
-    all hooks are registered. Its time parameters come from `community.journal.waiting`. The scheduler tests all
-    jobs' conditions in one query and skips the jobs without a match.
+    all hooks are registered. Its time parameters come from `community.audit_trail.time_placeholders`. The scheduler
+    tests all jobs' conditions in one query and skips the jobs without a match.
 
     `turns_on(now)` is for an expensive `due`. It cheaply returns a value that changes whenever something may have
     become due within the hour. After `due` finds nothing, it is skipped until that value changes or the next hour

@@ -35,7 +35,8 @@ def check_start(shared: str, home: Path) -> None:
     if shared and any(local_keys.glob("*")):
         raise OSError(
             errno.EIO,
-            f"MICRO_PROJECTS_SHARED has no folder keys; move {local_keys} into {shared}, and withheld.jsonl if there is one",
+            f"MICRO_PROJECTS_SHARED has no folder keys; "
+            f"move {local_keys} into {shared}, and withheld.jsonl if there is one",
         )
 
 

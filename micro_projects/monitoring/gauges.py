@@ -10,8 +10,8 @@ from flask import current_app
 from sqlalchemy import func, select
 from sqlalchemy.exc import SQLAlchemyError
 
-from micro_projects.community.delivery.models import Dispatch
-from micro_projects.disclosure.signing import queries as signing
+from micro_projects.community.messaging.models import Dispatch
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.extensions import db
 from micro_projects.web.context import now
 
@@ -36,8 +36,8 @@ def read_gauges() -> dict[str, float]:
         "backup_age_seconds": _measure_age(home / BACKUP_MARK),
     }
     try:
-        head = signing.head()
-        unsigned_since = signing.waiting_since(head) if head else None
+        head = signing_queries.head()
+        unsigned_since = signing_queries.waiting_since(head) if head else None
         waiting = db.session.scalar(select(func.count()).where(Dispatch.next_at.is_not(None)))
     except SQLAlchemyError:
         return values | {"database_up": 0}

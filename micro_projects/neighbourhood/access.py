@@ -3,13 +3,13 @@
 `dispatching.handles` decides assignment and recusal for a service request.
 """
 
-from micro_projects.neighbourhood.exchange import access as exchange
-from micro_projects.neighbourhood.mediation import access as mediation
+from micro_projects.neighbourhood.exchange import access as exchange_access
+from micro_projects.neighbourhood.mediation import access as mediation_access
 from micro_projects.web.access import ANYONE, ON_ROLL, SIGNED_IN, THE_CLOCK, on_roll_or, role
 
 ACTS = (
-    exchange.ACTS
-    | mediation.ACTS
+    exchange_access.ACTS
+    | mediation_access.ACTS
     | {
         "indicators.read": ANYONE,
         "round.keep_turnout": THE_CLOCK,

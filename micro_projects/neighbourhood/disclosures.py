@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
-from micro_projects.neighbourhood.exchange import disclosures as exchange
-from micro_projects.neighbourhood.lists.rules import KINDS as LISTS
+from micro_projects.neighbourhood.duty_lists.rules import KINDS as LISTS
+from micro_projects.neighbourhood.exchange import disclosures as exchange_disclosures
 from micro_projects.neighbourhood.service_requests.rules import KINDS as MATTERS
 from micro_projects.neighbourhood.service_requests.rules import OFFICES, STATES
 
@@ -69,7 +69,7 @@ KINDS = (
         N_("启用一版责任清单或者服务清单时公开：整份表格，每一项谁办、几天内办，或者给谁、怎么办、在哪里。"),
         "list.publish_services",
     ),
-    *exchange.KINDS,
+    *exchange_disclosures.KINDS,
 )
 
 CODES = {

@@ -8,30 +8,30 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.neighbourhood.desk import list_tasks
-from micro_projects.neighbourhood.exchange import hooks as exchange
+from micro_projects.neighbourhood.exchange import hooks as exchange_hooks
 from micro_projects.neighbourhood.mediation.queries import has_any
+from micro_projects.neighbourhood.problem_reports.funding_actions import proposal_moved
+from micro_projects.neighbourhood.problem_reports.mobile_pages import phone_tasks
+from micro_projects.neighbourhood.problem_reports.urgent_actions import gate_opened
 from micro_projects.neighbourhood.service_requests import defect_queries, page_queries, queries, rules
 from micro_projects.neighbourhood.service_requests.actions import open_unsolved
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
-from micro_projects.neighbourhood.troubles.phone import phone_tasks
-from micro_projects.neighbourhood.troubles.proposing_actions import proposal_moved
-from micro_projects.neighbourhood.troubles.urgent_actions import gate_opened
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.neighbourhood.tasks import list_tasks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hookspecs
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -76,21 +76,21 @@ def turn_address(turn_id: int) -> str:
 
 
 BINDINGS = (
-    *exchange.BINDINGS,
-    oversight_hooks.get_service_request_url.bind(turn_address),
-    letter_hooks.describe_subjects.bind("matter", describe),
-    conduct_hooks.get_contributions.bind("matter", queries.load_contribution_texts),
-    file_hooks.select_sole_file_reader.bind("matter", queries.photo_only_for),
-    conduct_hooks.get_contribution_photo.bind("matter", queries.photo_of),
-    conduct_hooks.find_confidants.bind("matter", page_queries.confided_to),
-    project_hooks.count_contractor_defects.bind(defect_queries.count_contractor_defects),
-    web_hooks.list_desk_items.bind("neighbourhood", list_tasks),
-    project_hooks.collect_open_findings.bind(defect_queries.open_defects),
-    project_hooks.collect_project_defects.bind(project_defects),
-    project_hooks.collect_project_links.bind(project_links),
-    evaluation_hooks.project_judged_unsolved.bind(open_unsolved),
-    disclosure_hooks.notice_released.bind("proposal", gate_opened),
-    people_hooks.check_anonymous_activity.bind(has_any),
-    oversight_hooks.collect_phone_tasks.bind(phone_tasks),
-    proposal_hooks.proposal_transitioned.bind(proposal_moved),
+    *exchange_hooks.BINDINGS,
+    oversight_hookspecs.get_service_request_url.bind(turn_address),
+    inbox_hookspecs.describe_subjects.bind("matter", describe),
+    moderation_hookspecs.get_contributions.bind("matter", queries.load_contribution_texts),
+    file_hookspecs.select_sole_file_reader.bind("matter", queries.photo_only_for),
+    moderation_hookspecs.get_contribution_photo.bind("matter", queries.photo_of),
+    moderation_hookspecs.find_confidants.bind("matter", page_queries.confided_to),
+    execution_hookspecs.count_contractor_defects.bind(defect_queries.count_contractor_defects),
+    web_hookspecs.list_desk_items.bind("neighbourhood", list_tasks),
+    execution_hookspecs.collect_open_findings.bind(defect_queries.open_defects),
+    execution_hookspecs.collect_project_defects.bind(project_defects),
+    execution_hookspecs.collect_project_links.bind(project_links),
+    evaluation_hookspecs.project_judged_unsolved.bind(open_unsolved),
+    disclosure_hookspecs.notice_released.bind("proposal", gate_opened),
+    people_hookspecs.check_anonymous_activity.bind(has_any),
+    oversight_hookspecs.collect_phone_tasks.bind(phone_tasks),
+    proposal_hookspecs.proposal_transitioned.bind(proposal_moved),
 )

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.hooks import Event
-from micro_projects.neighbourhood.lists.models import ListLine
+from micro_projects.neighbourhood.duty_lists.models import ListLine
 
 
 @Event

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from micro_projects.community.journal.waiting import any_of
+from micro_projects.community.audit_trail.time_placeholders import any_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
-from micro_projects.neighbourhood.exchange import jobs as exchange
-from micro_projects.neighbourhood.indicators import jobs as indicators
-from micro_projects.neighbourhood.mediation import jobs as mediation
-from micro_projects.neighbourhood.service_requests import clock_actions, forgetting, queries
+from micro_projects.neighbourhood.exchange import jobs as exchange_jobs
+from micro_projects.neighbourhood.indicators import jobs as indicator_jobs
+from micro_projects.neighbourhood.mediation import jobs as mediation_jobs
+from micro_projects.neighbourhood.problem_reports import clusters, funding_actions
+from micro_projects.neighbourhood.service_requests import data_erasure, deadline_actions, queries
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
-from micro_projects.neighbourhood.troubles import proposing_actions, signals
 
 TOGETHER = 15
 """Maximum number of service requests escalated in one transaction."""
@@ -33,7 +33,7 @@ def late(now: datetime) -> Iterator[Due]:
 
 def note_late(due: Due, now: datetime) -> None:
     """Publish and escalate the overdue service request of `due` and those like it."""
-    clock_actions.note_all_overdue(
+    deadline_actions.note_all_overdue(
         CLOCK_ACTOR, queries.late_like(_load_service_request(due), now, TOGETHER), now
     )
 
@@ -45,7 +45,7 @@ def to_ask(now: datetime) -> Iterator[Due]:
 
 def ask(due: Due, now: datetime) -> None:
     """Send the follow-up question for the service request of `due`."""
-    clock_actions.ask_again(CLOCK_ACTOR, _load_service_request(due), now)
+    deadline_actions.ask_again(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def find_unanswered_follow_ups(now: datetime) -> Iterator[Due]:
@@ -55,7 +55,7 @@ def find_unanswered_follow_ups(now: datetime) -> Iterator[Due]:
 
 def close_unanswered(due: Due, now: datetime) -> None:
     """Close the service request of `due` after its unanswered follow-up."""
-    clock_actions.close_unanswered(CLOCK_ACTOR, _load_service_request(due), now)
+    deadline_actions.close_unanswered(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def to_expire(now: datetime) -> Iterator[Due]:
@@ -65,20 +65,20 @@ def to_expire(now: datetime) -> Iterator[Due]:
 
 def expire(due: Due, now: datetime) -> None:
     """Escalate the service request of `due`, which nobody turned into a proposal."""
-    proposing_actions.expire(CLOCK_ACTOR, _load_service_request(due), now)
+    funding_actions.expire(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def left_behind(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each service request that is in a cluster of similar reports which related
     requests have yet to join.
     """
-    for request_id, since in db.session.execute(signals.select_left_behind()).all():
+    for request_id, since in db.session.execute(clusters.select_left_behind()).all():
         yield Due(str(request_id), since)
 
 
 def gather(due: Due, now: datetime) -> None:
     """Add the related service requests to the cluster of the request named by `due`."""
-    signals.gather(CLOCK_ACTOR, _load_service_request(due), now)
+    clusters.gather(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def _to_due_items(service_requests: Sequence[ServiceRequest]) -> Iterator[Due]:
@@ -94,8 +94,8 @@ def _load_service_request(due: Due) -> ServiceRequest:
 
 
 JOBS = (
-    indicators.JOB,
-    Job("matter.gather", left_behind, gather, among=any_of(signals.select_left_behind())),
+    indicator_jobs.JOB,
+    Job("matter.gather", left_behind, gather, among=any_of(clusters.select_left_behind())),
     Job("matter.overdue", late, note_late, among=ServiceRequest.state == "dispatched"),
     Job("matter.expire", to_expire, expire, among=ServiceRequest.state == "costly"),
     Job("matter.ask_again", to_ask, ask, among=ServiceRequest.state.in_(("answered", "solved"))),
@@ -105,7 +105,7 @@ JOBS = (
         close_unanswered,
         among=ServiceRequest.state.in_(("answered", "solved")),
     ),
-    forgetting.JOB,
-    *exchange.JOBS,
-    *mediation.JOBS,
+    data_erasure.JOB,
+    *exchange_jobs.JOBS,
+    *mediation_jobs.JOBS,
 )

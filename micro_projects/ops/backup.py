@@ -23,20 +23,20 @@ from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
-from micro_projects.community.files import copying, queries, storage
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.files import queries, storage, storage_copy
 from micro_projects.community.files.models import File
-from micro_projects.community.files.stores import Folder, Store
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.disclosure.checks import log_findings
+from micro_projects.community.files.storage_backends import Folder, Store
+from micro_projects.disclosure.extensions.uptime_models import Heartbeat
+from micro_projects.disclosure.integrity import log_findings
 from micro_projects.disclosure.log.models import Log
-from micro_projects.disclosure.periods.uptime_models import Heartbeat
-from micro_projects.disclosure.redactions import keeping as redaction_keeping
-from micro_projects.disclosure.signing import succession as log_succession
+from micro_projects.disclosure.redactions import external_record
+from micro_projects.disclosure.signing import succession as signing_succession
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.ops import migrations, pg_dump, rehearsal, startup
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
@@ -119,12 +119,12 @@ def restore(app: Flask, folder: Path) -> Log | None:
     since = _get_backup_time()
     rehearsal.resume(app)
     successor_log = _start_successor_log(app)
-    redaction_keeping.reapply_all(app.extensions["settings"].common)
+    external_record.reapply_all(app.extensions["settings"].common)
     if needs_rebuild:
         startup.rebuild_derived_data()
     if since is not None:
         with begin_write() as now:
-            web_hooks.backup_restored.emit(since, now)
+            web_hookspecs.backup_restored.emit(since, now)
     return successor_log
 
 
@@ -183,7 +183,7 @@ def say_damaged(store: Store) -> None:
 def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     """Copy stored files without their permissions (the source may be read-only), never overwriting an intact copy."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
-        copying.copy(source, target, partial(_choose_intact_copy, engine))
+        storage_copy.copy(source, target, partial(_choose_intact_copy, engine))
         return
     pending = [Path()]
     while pending:
@@ -240,7 +240,7 @@ def _start_successor_log(app: Flask) -> Log | None:
     settings = app.extensions["settings"]
     if not settings.signer:
         return None  # the operator with the keys runs `log succeed --restored`
-    return log_succession.after_restore(settings.keys, settings.base_url)
+    return signing_succession.after_restore(settings.keys, settings.base_url)
 
 
 def _open_sqlite(engine: Engine) -> sqlite3.Connection:

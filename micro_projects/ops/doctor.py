@@ -15,7 +15,7 @@ from pathlib import Path
 from flask import Flask
 
 from micro_projects import registry
-from micro_projects.community.files import checks as file_checks
+from micro_projects.community.files import integrity as file_integrity
 from micro_projects.db import sqlite
 from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
@@ -39,9 +39,9 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
     if any(finding.check == "schema" for finding in findings):
         return findings
     sole_community.load()
-    checks = [check for module in registry.modules("checks") for check in module.CHECKS]
+    checks = [check for module in registry.modules("integrity") for check in module.CHECKS]
     if files:
-        checks.append(file_checks.check_file_hashes)
+        checks.append(file_integrity.check_file_hashes)
     for check in checks:
         try:
             begin_snapshot()

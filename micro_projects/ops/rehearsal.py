@@ -12,9 +12,9 @@ from datetime import datetime, timedelta
 from flask import Flask
 from sqlalchemy import Engine, inspect, select, update
 
-from micro_projects.community.journal.models import DueWork
-from micro_projects.disclosure.periods import uptime_actions, uptime_queries
-from micro_projects.disclosure.periods.uptime_models import Heartbeat
+from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.disclosure.extensions import uptime_actions, uptime_queries
+from micro_projects.disclosure.extensions.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import RehearsalClock, midnight

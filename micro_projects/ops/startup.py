@@ -26,7 +26,7 @@ def migrate() -> None:
 
 def migrate_to_serve() -> None:
     """Migrate before serving a real district. Raises `WrongSetting` first if the personal data key is wrong."""
-    from micro_projects.community.people.checks import require_own_key
+    from micro_projects.community.people.integrity import require_own_key
 
     check_database()  # before a row is read
     require_own_key()
@@ -101,16 +101,16 @@ def check_database() -> None:
 
 def check_storage(app: Flask) -> None:
     """Raise `WrongSetting` if the file storage is missing or rejects the credentials."""
-    from micro_projects.community.files import stores
+    from micro_projects.community.files import storage_backends
 
     settings = app.extensions["settings"]
-    if fault := stores.open_store(settings.storage_url, settings).fault():
+    if fault := storage_backends.open_store(settings.storage_url, settings).fault():
         raise WrongSetting(f"MICRO_PROJECTS_STORAGE_URL: {fault}")
 
 
 def check_key() -> None:
     """Print a warning if the personal data key is wrong. This is not fatal, as the right one may be lost."""
-    from micro_projects.community.people.checks import own_key
+    from micro_projects.community.people.integrity import own_key
 
     for finding in own_key():
         click.echo(finding.what, err=True)
@@ -125,7 +125,7 @@ def guard_pages(app: Flask) -> None:
     """
     from cryptography.exceptions import InvalidTag
 
-    from micro_projects.community.people.checks import require_own_key
+    from micro_projects.community.people.integrity import require_own_key
 
     check_key_once, next_check = cache(require_own_key), app.extensions["unready"]
 
@@ -166,30 +166,30 @@ def guard_pages(app: Flask) -> None:
 
 def print_setup_instructions(app: Flask) -> None:
     """Print the instructions for initial setup in the browser if the database has no district yet."""
-    from micro_projects.founding import opening, queries
+    from micro_projects.onboarding import queries, setup_code
 
     if not queries.is_founded():
         with app.test_request_context():
-            click.echo(opening.invitation(app.extensions["settings"].base_url))
+            click.echo(setup_code.invitation(app.extensions["settings"].base_url))
 
 
 def rebuild_derived_data() -> None:
     """Rebuild the derived data that migrations cannot compute, such as search indexes and missing drafts."""
-    from micro_projects.deliberation.council.live import now as live
-    from micro_projects.execution.firms import actions as firm_actions
+    from micro_projects.deliberation.council.live import state_updates
+    from micro_projects.execution.contractors import actions as contractor_actions
     from micro_projects.execution.funds.statement import closing_actions
     from micro_projects.execution.settlement import actions as settlement_actions
-    from micro_projects.front import indexing
     from micro_projects.kernel.actor import CLOCK_ACTOR
+    from micro_projects.portal import search_index
     from micro_projects.proposals.similar import actions as similar_actions
     from micro_projects.supervision.library import actions as library_actions
     from micro_projects.web.transactions import begin_write
 
     with begin_write() as now:
         similar_actions.index_all()
-        indexing.forget_withheld(now)
-        live.write_missing(now)
-        firm_actions.backfill_match_hashes(now)
+        search_index.forget_withheld(now)
+        state_updates.write_missing(now)
+        contractor_actions.backfill_match_hashes(now)
         settlement_actions.draft_missing(now)
         library_actions.enter_missing(now)
         closing_actions.close_past_years(CLOCK_ACTOR, now)

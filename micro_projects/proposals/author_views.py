@@ -7,26 +7,25 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files.preparing import discard_on_failure
+from micro_projects.community.files.uploads import discard_on_failure
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals import late
+from micro_projects.proposals import expired_drafts, hookspecs
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.pool.showing import describe_next_batch
-from micro_projects.proposals.proposal import actions, page_queries, queries, rules, showing
+from micro_projects.proposals.pool.display import describe_next_batch
+from micro_projects.proposals.proposal import actions, display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import is_worker, require_author
-from micro_projects.proposals.proposal.one_step import ProposalForm, finish_draft
+from micro_projects.proposals.proposal.submission_form import ProposalForm, finish_draft
+from micro_projects.proposals.proposal.transitions import is_worker, require_author
 from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.proposals.similar import display as similar_display
 from micro_projects.proposals.similar import queries as similar_queries
-from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -67,7 +66,7 @@ def redirect_submitted_draft() -> Any:
 @allow("proposal.draft")
 def new(place: str, year: Slug) -> Any:
     """Show the form for a new draft, optionally prefilled from an earlier one."""
-    cycle = cycles.cycle(place, year)
+    cycle = cycle_queries.cycle(place, year)
     actions.require_opened(cycle)
     form = ProposalForm(cycle.place_id, resident=request.args.get("resident"))
     if earlier_code := request.args.get("again"):
@@ -83,7 +82,7 @@ def new(place: str, year: Slug) -> Any:
 @allow("proposal.draft")
 def new_post(place: str, year: Slug) -> Any:
     """Create a proposal and submit it, or keep it as a draft."""
-    cycle = cycles.cycle(place, year)
+    cycle = cycle_queries.cycle(place, year)
     form = ProposalForm(cycle.place_id)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
@@ -120,16 +119,16 @@ def _find_roll_entry(text: str | None, place_id: int) -> RollEntry | None:
 
 def _render_price_guidance(form: DraftForm, path: str) -> Any:
     """Render the costs of past projects similar to the draft, as a fallback without JavaScript."""
-    if not proposal_hooks.render_price_guidance.is_implemented():
+    if not hookspecs.render_price_guidance.is_implemented():
         return ""
-    return proposal_hooks.render_price_guidance(
+    return hookspecs.render_price_guidance(
         path, *(form[name].data or "" for name in ("title", "wish", "kind"))
     )
 
 
 def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
     """Render the new draft form with error lines `extra` and price guidance `price_guidance`."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
     return render_template(
         "proposals/draft.html",
         form=form,
@@ -163,8 +162,8 @@ def edit_post(code: str) -> Any:
     proposal = queries.by_code(code)
     form = ProposalForm(proposal.place_id)
     require_author(get_actor(), proposal)
-    if late.unsent(proposal, now()):
-        return late.page(form.words(), queries.cycle_of(proposal), now(), proposal)
+    if expired_drafts.unsent(proposal, now()):
+        return expired_drafts.page(form.words(), queries.cycle_of(proposal), now(), proposal)
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
@@ -213,7 +212,7 @@ def _require_own_draft(code: str) -> Proposal:
     """Return the current user's draft by code. Redirects if it expired; raises `Refused` if it is not their draft."""
     proposal = queries.by_code(code)
     require_author(get_actor(), proposal)
-    late.redirect_if_expired(proposal, now())
+    expired_drafts.redirect_if_expired(proposal, now())
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     return proposal
 
@@ -230,7 +229,7 @@ def submitting(code: str) -> Any:
 def submit(code: str) -> Any:
     """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
-    late.redirect_if_expired(proposal, now())
+    expired_drafts.redirect_if_expired(proposal, now())
 
     def render_page(refused: Refused | None) -> str:
         """Re-render the submission page with the error."""
@@ -267,7 +266,7 @@ def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
         sheet=details,
         p=proposal,
         text=draft,
-        similar=similar_showing.lines(similar, get_actor()),
+        similar=similar_display.lines(similar, get_actor()),
         marks={address(code): hash_version(version) for code, version in to_second.items()},
         photos=[file for _number, file in photo_queries.list_photos(proposal.id)]
         if details.has_photos
@@ -286,7 +285,7 @@ def receipt(code: str) -> Any:
     require_author(get_actor(), details.proposal)
     require(details.version is not None, rules.NO_PROPOSAL)
     if details.proposal.number is None:
-        status = showing.first_sentence(details, None, now())
+        status = display.first_sentence(details, None, now())
         return render_template(
             "proposals/pool_receipt.html", sheet=details, p=details.proposal, status=status
         )
@@ -393,7 +392,7 @@ def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
         form=form,
         sheet=details,
         p=details.proposal,
-        days_owed=showing.is_appeal_extended(details, now()),
+        days_owed=display.is_appeal_extended(details, now()),
         extra=list(extra),
         **WORDS,
     )

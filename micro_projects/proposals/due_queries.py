@@ -20,21 +20,21 @@ from sqlalchemy import (
     select,
 )
 
-from micro_projects.community.journal.models import AuditEntry, DueWork, SubjectRow
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.audit_trail.models import AuditEntry, DueWork, SubjectRow
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
+from micro_projects.proposals.notice_queries import approval_key as approval_key
+from micro_projects.proposals.notice_queries import get_result_release_time as get_result_release_time
+from micro_projects.proposals.notice_queries import has_full_notice as has_full_notice
+from micro_projects.proposals.notice_queries import select_result_release_time as select_result_release_time
+from micro_projects.proposals.notice_queries import was_notice_posted as was_notice_posted
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
-from micro_projects.proposals.told_queries import approval_key as approval_key
-from micro_projects.proposals.told_queries import get_result_release_time as get_result_release_time
-from micro_projects.proposals.told_queries import has_full_notice as has_full_notice
-from micro_projects.proposals.told_queries import select_result_release_time as select_result_release_time
-from micro_projects.proposals.told_queries import was_notice_posted as was_notice_posted
 
 Simplified = bool | SQLColumnExpression[bool]
 """Which procedure is meant. A cycle votes separately on its simplified and its standard proposals."""
@@ -150,7 +150,7 @@ def office_limit() -> ScalarSelect[datetime | None]:
     """Build a subquery for the sub-district's deadline to decide a `Proposal`'s appeal; NULL unless it was passed
     to them.
     """
-    query: Select[datetime | None] = proposal_hooks.select_office_deadline("proposal.readmit", Proposal.id)
+    query: Select[datetime | None] = hookspecs.select_office_deadline("proposal.readmit", Proposal.id)
     return query.scalar_subquery()
 
 
@@ -170,9 +170,7 @@ def select_referral_deadline() -> ColumnElement[datetime | None]:
     """Build a SQL expression for the sub-district's deadline to refer a `Proposal`'s refusal to the district, or
     NULL.
     """
-    limit: Select[datetime | None] = proposal_hooks.select_office_deadline(
-        "proposal.ask_district", Proposal.id
-    )
+    limit: Select[datetime | None] = hookspecs.select_office_deadline("proposal.ask_district", Proposal.id)
     was_declined = exists().where(
         AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.not_ask_district"
     )
@@ -225,7 +223,7 @@ def _is_last_round_void(cycle_id: SQLColumnExpression[int], simplified: Simplifi
     last = select(func.max(round_subject.id)).where(
         round_subject.cycle_id == cycle_id, round_subject.kind == "round"
     )
-    last = last.where(proposal_hooks.select_round_simplified(round_subject.id) == simplified)
+    last = last.where(hookspecs.select_round_simplified(round_subject.id) == simplified)
     is_last_round = AuditEntry.subject_id == last.correlate_except(round_subject).scalar_subquery()
     return exists().where(is_last_round, AuditEntry.act == "round.void").correlate_except(AuditEntry)
 

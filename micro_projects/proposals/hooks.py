@@ -5,29 +5,28 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters import hooks as followers
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hooks as inbox_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject, SubjectLink
-from micro_projects.proposals import desk_queries, due_queries, postponing, told_queries
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.listing import queries as listed
+from micro_projects.proposals import cycle_postponement, due_queries, hookspecs, notice_queries, task_queries
+from micro_projects.proposals.listing import queries as listing_queries
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.points import queries as point_queries
-from micro_projects.proposals.pool import desk as pool_desk
+from micro_projects.proposals.pool import tasks as pool_tasks
 from micro_projects.proposals.proposal import (
     actions,
     author_queries,
-    deferring,
+    deferrals,
     disclosure_actions,
     page_queries,
     procedure,
@@ -37,7 +36,7 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 READMIT_TITLE = N_("申诉：提案%(code)s《%(title)s》")
@@ -51,7 +50,7 @@ WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each proposal, by id."""
-    return {key: SubjectLink(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
+    return {key: SubjectLink(title, f"/proposals/{code}") for key, code, title in listing_queries.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
@@ -72,7 +71,7 @@ def find_merge_target(subject_id: int) -> Subject:
 
 def site(subject_id: int) -> tuple[int, int] | None:
     """Return a proposal's (longitude, latitude) in millionths of a degree, or None if it has no exact position."""
-    point = point_queries.newest(subject_id)
+    point = location_queries.newest(subject_id)
     return (point.lon, point.lat) if point and point.lon is not None and point.lat is not None else None
 
 
@@ -81,7 +80,7 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
     waiting = queries.appeals_waiting(place_id)
     if not waiting:
         return []
-    texts, working_days = queries.versions([proposal.id for proposal, _ in waiting]), places.calendar()
+    texts, working_days = queries.versions([proposal.id for proposal, _ in waiting]), place_queries.calendar()
     return [
         AgendaDue(
             proposal.ref,
@@ -165,7 +164,7 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
         return not counted and not queries.carried_to(subject_id)
     if state not in WAIT_FOR[notice.kind]:
         return False
-    return state not in ("advanced", "selected") or told_queries.was_notice_posted(subject_id, notice.kind)
+    return state not in ("advanced", "selected") or notice_queries.was_notice_posted(subject_id, notice.kind)
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
@@ -179,7 +178,7 @@ def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> 
         if disclosure_actions.may_begin(proposal, now):
             disclosure_actions.begin(by, proposal, now)
     elif notice_kind == "D3" and (cycle_id := queries.by_id(subject_id).cycle_id):
-        deferring.defer_left(cycle_id, now)
+        deferrals.defer_left(cycle_id, now)
 
 
 def unfinished(cycle_id: int) -> bool:
@@ -221,39 +220,39 @@ def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 BINDINGS = (
     # Bound here because the notifications package is lower and cannot import these events.
-    proposal_hooks.proposal_transitioned.bind(followers.notify_of_transition),
-    proposal_hooks.render_proposal_sections.bind(followers.render_follow_button),
-    letter_hooks.describe_subjects.bind("proposal", describe),
-    disclosure_hooks.get_proposal_titles.bind(titles),
-    journal_hooks.find_interested_people.bind("proposal", interested),
-    journal_hooks.find_interested_people_in_bulk.bind("proposal", page_queries.authors_of),
-    disclosure_hooks.select_has_interest.bind("proposal", author_queries.has_written),
-    disclosure_hooks.find_merge_target.bind("proposal", find_merge_target),
-    disclosure_hooks.check_waits_for_notice.bind("proposal", waits_for),
-    disclosure_hooks.select_appealable_notices.bind(due_queries.select_appealable),
-    disclosure_hooks.find_possible_appellants.bind(due_queries.may_appeal),
-    proposal_hooks.get_location.bind("proposal", site),
-    file_hooks.check_file_owner.bind("proposal", photo_queries.is_authors),
-    file_hooks.select_sole_file_reader.bind("proposal", photo_queries.select_sole_viewer),
-    cycle_hooks.list_due_motions.bind("proposal.readmit", readmissions),
-    cycle_hooks.apply_motion_decision.bind("proposal.readmit", readmission_decided),
-    cycle_hooks.list_due_motions.bind("proposal.ask_district", refusals),
-    cycle_hooks.apply_motion_decision.bind("proposal.ask_district", refusal_decided),
-    cycle_hooks.list_due_motions.bind("proposal.ratify", urgent_due),
-    cycle_hooks.apply_motion_decision.bind("proposal.ratify", urgent_decided),
-    disclosure_hooks.apply_upheld_objection.bind("proposal", disclosure_actions.objection_upheld),
-    disclosure_hooks.apply_upheld_objection_in_bulk.bind(
+    hookspecs.proposal_transitioned.bind(inbox_hooks.notify_of_transition),
+    hookspecs.render_proposal_sections.bind(inbox_hooks.render_follow_button),
+    inbox_hookspecs.describe_subjects.bind("proposal", describe),
+    disclosure_hookspecs.get_proposal_titles.bind(titles),
+    audit_trail_hookspecs.find_interested_people.bind("proposal", interested),
+    audit_trail_hookspecs.find_interested_people_in_bulk.bind("proposal", page_queries.authors_of),
+    disclosure_hookspecs.select_has_interest.bind("proposal", author_queries.has_written),
+    disclosure_hookspecs.find_merge_target.bind("proposal", find_merge_target),
+    disclosure_hookspecs.check_waits_for_notice.bind("proposal", waits_for),
+    disclosure_hookspecs.select_appealable_notices.bind(due_queries.select_appealable),
+    disclosure_hookspecs.find_possible_appellants.bind(due_queries.may_appeal),
+    hookspecs.get_location.bind("proposal", site),
+    file_hookspecs.check_file_owner.bind("proposal", photo_queries.is_authors),
+    file_hookspecs.select_sole_file_reader.bind("proposal", photo_queries.select_sole_viewer),
+    cycle_hookspecs.list_due_motions.bind("proposal.readmit", readmissions),
+    cycle_hookspecs.apply_motion_decision.bind("proposal.readmit", readmission_decided),
+    cycle_hookspecs.list_due_motions.bind("proposal.ask_district", refusals),
+    cycle_hookspecs.apply_motion_decision.bind("proposal.ask_district", refusal_decided),
+    cycle_hookspecs.list_due_motions.bind("proposal.ratify", urgent_due),
+    cycle_hookspecs.apply_motion_decision.bind("proposal.ratify", urgent_decided),
+    disclosure_hookspecs.apply_upheld_objection.bind("proposal", disclosure_actions.objection_upheld),
+    disclosure_hookspecs.apply_upheld_objection_in_bulk.bind(
         "proposal", disclosure_actions.objection_upheld_each
     ),
-    cycle_hooks.select_rule_pack_released.bind(postponing.is_ruleset_in_effect),
-    web_hooks.list_desk_items.bind("proposals", desk_queries.list_tasks),
-    web_hooks.list_desk_items.bind("proposals.pool", pool_desk.list_tasks),
-    disclosure_hooks.notice_posted.bind(disclosure_actions.note_texts),
-    disclosure_hooks.notice_released.bind("proposal", gate_opened),
-    disclosure_hooks.notice_released.bind("cycle", postponing.gate_opened),
-    cycle_hooks.proposing_announced.bind(deferring.remind),
-    cycle_hooks.wind_up_cycle.bind(cycle_ending),
-    cycle_hooks.check_cycle_unfinished.bind(unfinished),
-    cycle_hooks.select_cycle_unfinished.bind(due_queries.cycle_waits),
-    cycle_hooks.cycle_ended.bind(cycle_ended),
+    cycle_hookspecs.select_rule_pack_released.bind(cycle_postponement.is_ruleset_in_effect),
+    web_hookspecs.list_desk_items.bind("proposals", task_queries.list_tasks),
+    web_hookspecs.list_desk_items.bind("proposals.pool", pool_tasks.list_tasks),
+    disclosure_hookspecs.notice_posted.bind(disclosure_actions.note_texts),
+    disclosure_hookspecs.notice_released.bind("proposal", gate_opened),
+    disclosure_hookspecs.notice_released.bind("cycle", cycle_postponement.gate_opened),
+    cycle_hookspecs.proposing_announced.bind(deferrals.remind),
+    cycle_hookspecs.wind_up_cycle.bind(cycle_ending),
+    cycle_hookspecs.check_cycle_unfinished.bind(unfinished),
+    cycle_hookspecs.select_cycle_unfinished.bind(due_queries.cycle_waits),
+    cycle_hookspecs.cycle_ended.bind(cycle_ended),
 )

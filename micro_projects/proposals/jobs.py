@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.waiting import NOW, any_of
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
-from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure.periods.queries import has_uncompensated_outage
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.extensions.queries import has_uncompensated_outage
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
-from micro_projects.proposals import due_queries, postponing, told_queries
-from micro_projects.proposals.conditions import reminding
+from micro_projects.proposals import cycle_postponement, due_queries, notice_queries
+from micro_projects.proposals.conditions import reminders
 from micro_projects.proposals.pool import jobs as pool_jobs
 from micro_projects.proposals.pool.rules import DRAFT_LIFE, compute_draft_expiry
-from micro_projects.proposals.proposal import actions, disclosure_actions, lost_days, queries, rules
+from micro_projects.proposals.proposal import actions, disclosure_actions, outage_extensions, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
 from micro_projects.proposals.screening import appeal_jobs, decision_actions, overdue_actions
 from micro_projects.proposals.versions import rerun_actions
@@ -31,7 +31,7 @@ def stale_drafts(now: datetime) -> Iterator[Due]:
 def lapse_draft(due: Due, now: datetime) -> None:
     """Lapse the expired draft named by `due`."""
     proposal = queries.by_id(int(due.key))
-    window = cycles.phases(queries.cycle_of(proposal).id)["proposing"]
+    window = cycle_queries.phases(queries.cycle_of(proposal).id)["proposing"]
     require_due(
         proposal.state == "draft"
         and window.ends_at
@@ -83,7 +83,7 @@ def d1_ready(now: datetime) -> Iterator[Due]:
 
 def post_d1(due: Due, now: datetime) -> None:
     """Post the notice of proposals (D1) for the cycle named by `due`."""
-    disclosure_actions.post_d1(CLOCK_ACTOR, cycles.by_id(int(due.key)), now)
+    disclosure_actions.post_d1(CLOCK_ACTOR, cycle_queries.by_id(int(due.key)), now)
 
 
 def appeals_over(now: datetime) -> Iterator[Due]:
@@ -97,7 +97,7 @@ def close_appeals(due: Due, now: datetime) -> None:
 
     Ending the cycle later checks this job's completion record.
     """
-    cycle, notice = cycles.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
+    cycle, notice = cycle_queries.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
     assert notice is not None
     require_due(cycle.state == "open" and not has_uncompensated_outage(notice, now))
@@ -146,7 +146,9 @@ def versions_late(now: datetime) -> Iterator[Due]:
     """
     owed, working_days = due_queries.list_open_reruns(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
-    extensions = lost_days.load_extended_deadlines([row.proposal_id for row in owed if ends[row] <= now])
+    extensions = outage_extensions.load_extended_deadlines(
+        [row.proposal_id for row in owed if ends[row] <= now]
+    )
     for row, original_deadline in ends.items():
         due = max(original_deadline, extensions.get(row.proposal_id, original_deadline))
         if due <= now:
@@ -171,7 +173,7 @@ def approval_late(now: datetime) -> Iterator[Due]:
 def note_approval(due: Due, now: datetime) -> None:
     """Publish that the approval of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
-    require_due(proposal.state == "selected" and told_queries.get_result_release_time(proposal.id))
+    require_due(proposal.state == "selected" and notice_queries.get_result_release_time(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 
@@ -186,7 +188,7 @@ def refusals_over(now: datetime) -> Iterator[Due]:
         refusal.id: add_working_days(refusal.since, refusal.cycle.pack.refusal_days, working_days)
         for refusal in refused
     }
-    extensions = lost_days.load_extended_deadlines(
+    extensions = outage_extensions.load_extended_deadlines(
         [proposal_id for proposal_id, original_deadline in ends.items() if original_deadline <= now]
     )
     for waiting in refused:
@@ -212,7 +214,7 @@ def refusal_stands(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    postponing.JOB,
+    cycle_postponement.JOB,
     *pool_jobs.JOBS,
     Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
     Job(
@@ -229,6 +231,6 @@ JOBS = (
     Job("proposal.expire", versions_late, expire, among=Rerun.settled_at.is_(None)),
     Job("proposal.approval_overdue", approval_late, note_approval, among=Proposal.state == "selected"),
     Job("proposal.refusal_stands", refusals_over, refusal_stands, among=Proposal.state == "refused"),
-    reminding.JOB,
+    reminders.JOB,
     *appeal_jobs.JOBS,
 )

@@ -8,30 +8,29 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.places import map_queries
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import KINDS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals import due_queries, late
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import due_queries, expired_drafts, hookspecs
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.listing.pages import render_proposals
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.points import queries as point_queries
-from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing, withheld
+from micro_projects.proposals.proposal import deferrals, display, page_queries, queries, redacted_text, rules
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.life import FREE, TONES
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import HasText, ProposalVersion
-from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.procedure import is_simplified
+from micro_projects.proposals.proposal.status_labels import FREE, TONES
 from micro_projects.proposals.proposal.text_fields import Text
-from micro_projects.proposals.versions.showing import field_changes
+from micro_projects.proposals.proposal.transitions import is_worker
+from micro_projects.proposals.versions.display import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.optimistic_lock import record_version
@@ -51,14 +50,14 @@ WORDS = {
 @allow("proposal.read")
 def listing(place: str, year: Slug) -> Any:
     """List a cycle's proposals, with filters, search and a map."""
-    return render_proposals(places.place(place), cycles.cycle(place, year))
+    return render_proposals(place_queries.place(place), cycle_queries.cycle(place, year))
 
 
 def _list_unmet_conditions(details: page_queries.ProposalPage, reason: str) -> list[str]:
     """Return the names of a deferred proposal's unmet ballot conditions; empty if meeting them cannot lead to a
     vote.
     """
-    if details.counted or details.carried_to or reason in deferring.NOT_FOR_CONDITIONS:
+    if details.counted or details.carried_to or reason in deferrals.NOT_FOR_CONDITIONS:
         return []
     lines = condition_queries.load_conditions([details.proposal])[details.proposal.id]
     return [_(condition_rules.CONDITIONS[line.kind]) for line in lines if not line.met]
@@ -77,14 +76,14 @@ def proposal(code: str) -> Any:
         record.author_id == actor.person_id or is_worker(actor, record.path)
     )
     require(record.is_public or can_read_draft, rules.NO_PROPOSAL)
-    until = showing.deadline(details)
-    open_acts = showing.list_available_actions(details, actor, until, at)
-    timeline = showing.build_timeline(record)
-    point = point_queries.newest(record.id)
+    until = display.deadline(details)
+    open_acts = display.list_available_actions(details, actor, until, at)
+    timeline = display.build_timeline(record)
+    point = location_queries.newest(record.id)
     held = holds.SubjectHolds((), ()) if record.state in FREE else holds.of_subject(record.id)
-    deferred = deferring.explain_deferral(details)
+    deferred = deferrals.explain_deferral(details)
     text, screening_reason = (
-        withheld.redact_version_and_reason(details.version, details.screening)
+        redacted_text.redact_version_and_reason(details.version, details.screening)
         if details.version
         else (None, None)
     )
@@ -96,14 +95,14 @@ def proposal(code: str) -> Any:
         text=text or details.draft,
         screened_because=screening_reason,
         until=until,
-        state=showing.get_state_label(details.proposal, timeline),
-        first=showing.held_sentence(details, held) or showing.first_sentence(details, until, at, timeline),
-        told=showing.find_status_entry(timeline),
+        state=display.get_state_label(details.proposal, timeline),
+        first=display.held_sentence(details, held) or display.first_sentence(details, until, at, timeline),
+        told=display.find_status_entry(timeline),
         open_acts=open_acts,
         supported_states=rules.OPEN_TO_SUPPORT,
         authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
-        again=late.find_cycle_for_reuse(record, details.cycle.slug, at)
-        if open_acts.own and showing.unsent(details, at)
+        again=expired_drafts.find_cycle_for_reuse(record, details.cycle.slug, at)
+        if open_acts.own and display.unsent(details, at)
         else None,
         life=timeline,
         appeal_until=queries.appeal_until(record) if details.appeal else None,
@@ -111,10 +110,10 @@ def proposal(code: str) -> Any:
         if details.appeal
         else None,
         at=at,
-        parts=proposal_hooks.render_proposal_sections.emit(record, actor, at),
+        parts=hookspecs.render_proposal_sections.emit(record, actor, at),
         point=point,
         held=holds.render_holds(held.objections),
-        deferred=showing.translate_sentence(deferred) if deferred else "",
+        deferred=display.translate_sentence(deferred) if deferred else "",
         lacking=_list_unmet_conditions(details, deferred.msgid) if deferred else [],
         photos=[file for _number, file in photo_queries.list_photos(record.id)] if details.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
@@ -134,7 +133,7 @@ def version(code: str, number: int) -> Any:
         sheet=details,
         p=details.proposal,
         version=new,
-        changes=field_changes(*withheld.redact_versions([old, new])) if old else [],
+        changes=field_changes(*redacted_text.redact_versions([old, new])) if old else [],
         **WORDS,
     )
 
@@ -145,7 +144,7 @@ def told_text(text: ProposalVersion | HasText | Text) -> Text:
     or a plain `Text`.
     """
     if isinstance(text, ProposalVersion):
-        return withheld.redact_version(text)
+        return redacted_text.redact_version(text)
     return text if isinstance(text, Text) else text.words
 
 

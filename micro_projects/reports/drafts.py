@@ -15,8 +15,8 @@ from micro_projects.reports.compliance.rules import STEPS
 from micro_projects.reports.register.export import describe_progress, get_deadline
 from micro_projects.reports.register.queries import Entry, list_entries, load_totals
 from micro_projects.reports.scope import Scope
-from micro_projects.reports.word import Draft
-from micro_projects.supervision.audits import queries as audits
+from micro_projects.reports.word_document import Draft
+from micro_projects.supervision.audits import queries as audit_queries
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.audits.rules import OUTCOMES
 from micro_projects.supervision.oversight.findings.models import Finding
@@ -51,10 +51,12 @@ def write_audit_report(audit: Audit, scopes: Sequence[Scope], now: datetime) -> 
     draft = Draft(_("审计报告（草稿）：%(title)s", title=audit.title), now)
     draft.add_heading(_("审计范围"))
     period = " – ".join(day(date, weekday=False) for date in (audit.since_on, audit.until_on))
-    draft.add_text(f"{audit.code} · {get_place_name(audits.place_of(audit))} · {period}")
+    draft.add_text(f"{audit.code} · {get_place_name(audit_queries.place_of(audit))} · {period}")
     draft.add_text(audit.questions)
     draft.add_heading(_("抽样结果"))
-    outcomes = Counter((key[0], result) for key, result in audits.outcomes(audits.papers(audit.id)).items())
+    outcomes = Counter(
+        (key[0], result) for key, result in audit_queries.outcomes(audit_queries.papers(audit.id)).items()
+    )
     draft.add_table(
         [_("序号"), _("总体数量"), _("样本数量"), *map(_, OUTCOMES.values())],
         [
@@ -64,7 +66,7 @@ def write_audit_report(audit: Audit, scopes: Sequence[Scope], now: datetime) -> 
                 sample.size,
                 *(outcomes[sample.number, result] for result in OUTCOMES),
             ]
-            for sample in audits.samples(audit.id)
+            for sample in audit_queries.samples(audit.id)
         ],
     )
     return _finish_audit_report(draft, scopes, queries.list_audit_findings(audit.id), now)

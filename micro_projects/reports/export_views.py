@@ -8,7 +8,7 @@ from datetime import datetime
 from flask import Response, current_app, request
 
 from micro_projects.community.files.models import WORKBOOK
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import require
 from micro_projects.reports import drafts, rules
@@ -18,7 +18,7 @@ from micro_projects.reports.compliance.queries import list_compliance
 from micro_projects.reports.ledger import build_ledger
 from micro_projects.reports.scope import load_scope, load_years
 from micro_projects.reports.spreadsheet import write_workbook
-from micro_projects.supervision.audits import queries as audits
+from micro_projects.supervision.audits import queries as audit_queries
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import get_actor, now
@@ -71,11 +71,11 @@ def draft_year_audit_report(place: str, year: int) -> Response:
 @allow("audit.read")
 def draft_audit_report(code: str) -> Response:
     """Send a draft of an audit's report to those who may read its working papers."""
-    audit = audits.audit(code)
-    require(audits.is_independent_auditor(get_actor(), audit), NOT_ALLOWED)
-    place = audits.place_of(audit)
+    audit = audit_queries.audit(code)
+    require(audit_queries.is_independent_auditor(get_actor(), audit), NOT_ALLOWED)
+    place = audit_queries.place_of(audit)
     if place.level == "grid" and place.parent_id:  # budgets belong to the grid's community
-        place = places.by_id(place.parent_id)
+        place = place_queries.by_id(place.parent_id)
     years = [year for year in sorted(load_years(place)) if audit.since_on.year <= year <= audit.until_on.year]
     scopes = [load_scope(place.code, year) for year in years]
     return send_export(f"{code}.docx", lambda: drafts.write_audit_report(audit, scopes, now()))

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import KINDS, PROCEDURES
+from micro_projects.cycles.ruleset.definition import KINDS, PROCEDURES
 from micro_projects.execution.project.machine import STATES
 from micro_projects.kernel.money import Money
 from micro_projects.reports import queries, rules

@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.funds.year.queries import load_totals_by_year
 from micro_projects.execution.project.rules import HOLDERS, WAITS, held_by
 from micro_projects.kernel.money import Money

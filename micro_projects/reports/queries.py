@@ -10,14 +10,14 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import aliased, undefer
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import FlowTotal, ProjectTotals, add_up
+from micro_projects.execution.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -108,7 +108,7 @@ def _build_row(row: Any) -> ProjectRow:
 def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's imported projects that were outside this system's accounts at the time `at`."""
     query = select(ImportedProject).where(
-        ImportedProject.place_id.in_(places.ids_below(scope.place.path)),
+        ImportedProject.place_id.in_(place_queries.ids_below(scope.place.path)),
         ImportedProject.year == scope.year,
         ImportedProject.imported_at <= at,
         ImportedProject.withdrawn_at.is_(None),

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from sqlalchemy import Select, literal, or_, select, union
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.imported.models import ImportedProject
@@ -36,7 +36,7 @@ class Scope:
 
     def select_cycles(self) -> Select[int]:
         """Return a subquery for the ids of the year's batches."""
-        inside = places.subjects_below("cycle", [self.place.path]).correlate(None)
+        inside = place_queries.subjects_below("cycle", [self.place.path]).correlate(None)
         return select(Cycle.id).where(Cycle.year == self.year, Cycle.id.in_(inside)).correlate(None)
 
     def select_subjects(self, kind: str) -> Select[int]:
@@ -59,10 +59,11 @@ def load_years(place: Place) -> dict[int, bool]:
     """Return the area's budget years, newest first, each with whether it has projects."""
     projects = select(SubjectRow.id).where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project")
     opened = select(Cycle.year, projects.exists()).where(
-        Cycle.id.in_(places.subjects_below("cycle", [place.path])), Cycle.pack_hash.is_not(None)
+        Cycle.id.in_(place_queries.subjects_below("cycle", [place.path])), Cycle.pack_hash.is_not(None)
     )
     imported = select(ImportedProject.year, literal(True)).where(
-        ImportedProject.place_id.in_(places.ids_below(place.path)), ImportedProject.withdrawn_at.is_(None)
+        ImportedProject.place_id.in_(place_queries.ids_below(place.path)),
+        ImportedProject.withdrawn_at.is_(None),
     )
     rows = db.session.execute(union(opened, imported))
     return {year: bool(used) for year, used in sorted(rows, key=lambda row: (-row[0], row[1]))}

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from micro_projects.kernel.money import Money
 from micro_projects.reports.rules import clean_text
-from micro_projects.tables.saving import to_xlsx_bytes
+from micro_projects.tables.reproducible_output import to_xlsx_bytes
 
 HEADING_ROW = 3
 A4_WIDTH = 200

@@ -7,13 +7,13 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import require_found
 from micro_projects.reports import overview, rules
 from micro_projects.reports.blueprint import bp
-from micro_projects.reports.compliance import rules as compliance
+from micro_projects.reports.compliance import rules as compliance_rules
 from micro_projects.reports.compliance.queries import list_compliance
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.web import paging
@@ -35,7 +35,7 @@ def open_overview() -> Any:
 @allow("reports.read")
 def open_area_overview(place: str) -> Any:
     """Redirect to the overview of an area's latest year."""
-    return _redirect_to_latest("reports.show_overview", places.place(place))
+    return _redirect_to_latest("reports.show_overview", place_queries.place(place))
 
 
 @bp.get("/reports/disclosures")
@@ -49,9 +49,9 @@ def find_own_area() -> Place:
     """Return the widest area that the user oversees, or else the district."""
     actor = get_actor_or_none()
     if paths := actor.paths("auditor", "district", "officer", "finance") if actor else ():
-        place = places.at(min(paths, key=lambda path: path.count("/")))
-        return places.by_id(place.parent_id) if place.level == "grid" and place.parent_id else place
-    return require_found(places.district(), rules.NO_REPORT)
+        place = place_queries.at(min(paths, key=lambda path: path.count("/")))
+        return place_queries.by_id(place.parent_id) if place.level == "grid" and place.parent_id else place
+    return require_found(place_queries.district(), rules.NO_REPORT)
 
 
 def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> Any:
@@ -106,8 +106,8 @@ def show_compliance(place: str, year: int) -> str:
         scope,
         projects=_paginate(rows, "projects", scope, {}),
         failed=sum(bool(row.exceptions) for row in rows),
-        steps=compliance.STEPS,
-        checks=compliance.CHECKS,
+        steps=compliance_rules.STEPS,
+        checks=compliance_rules.CHECKS,
     )
 
 

@@ -23,10 +23,10 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.sql import visitors
 
 from micro_projects import registry
-from micro_projects.community.journal import waiting
-from micro_projects.community.journal.models import DueWork
+from micro_projects.community.audit_trail import time_placeholders
+from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.periods import uptime_actions, uptime_watch
+from micro_projects.disclosure.extensions import uptime_actions, uptime_watch
 from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -68,7 +68,7 @@ Read = dict[Callable[[datetime], object], object]
 """Cache of `Job.turns_on` results within one round, for jobs that share the function."""
 
 
-class JobListingError(Exception):  # noqa: N818 - reads as what happened
+class JobListingError(Exception):
     """A job failed to list its due items; all other jobs were run."""
 
 
@@ -321,7 +321,7 @@ def list_candidate_jobs() -> list[Job]:
     """
     checked_jobs, query, names = _compile_precondition_query(db.engine.dialect.name)
     at = now()
-    results = db.session.execute(query, {name: waiting.value(name, at) for name in names}).one()
+    results = db.session.execute(query, {name: time_placeholders.value(name, at) for name in names}).one()
     idle = {job.name for job, has_work in zip(checked_jobs, results, strict=True) if not has_work}
     return [job for job in jobs() if job.name not in idle]
 
@@ -338,7 +338,7 @@ def _compile_precondition_query(dialect: str) -> tuple[list[Job], TextClause, li
     query = select(*(condition.label(f"j{index}") for index, (_, condition) in enumerate(preconditions)))
     sql = text(str(query.compile(db.engine, compile_kwargs={"literal_binds": True})))
     names = [*sql.compile().params]
-    return [job for job, _ in preconditions], sql.bindparams(*map(waiting.parameter, names)), names
+    return [job for job, _ in preconditions], sql.bindparams(*map(time_placeholders.parameter, names)), names
 
 
 def _build_precondition(job: Job) -> Exists:

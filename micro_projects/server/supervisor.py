@@ -21,12 +21,12 @@ from gunicorn.app.base import BaseApplication
 from sqlalchemy.orm import configure_mappers
 
 from micro_projects.app import TICK_MARK
-from micro_projects.community.people.roll.clue_rules import initials
+from micro_projects.community.people.roll.blind_index_rules import initials
 from micro_projects.db.advisory_locks import CLOCK, try_long_lock
-from micro_projects.disclosure.periods.uptime_watch import Watch
-from micro_projects.disclosure.redactions import keeping as redaction_keeping
-from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing import signer as signing
+from micro_projects.disclosure.extensions.uptime_watch import Watch
+from micro_projects.disclosure.redactions import external_record
+from micro_projects.disclosure.signing import keys as signing_keys
+from micro_projects.disclosure.signing import signer as signing_signer
 from micro_projects.extensions import db
 from micro_projects.proposals.similar.rules import weights
 from micro_projects.settings import Settings
@@ -55,7 +55,7 @@ def serve(app: Flask) -> int:
     is loaded only once.
     """
     settings: Settings = app.extensions["settings"]
-    if settings.signer and (exposed := log_keys.exposed(settings.keys)):
+    if settings.signer and (exposed := signing_keys.exposed(settings.keys)):
         print(exposed, file=sys.stderr)  # noqa: T201 - for the person who started it
         return 2
     configure_mappers()  # once, not in each process at its first request
@@ -64,7 +64,7 @@ def serve(app: Flask) -> int:
     gc.set_threshold(*GARBAGE)
     with app.app_context():
         # reapply redactions, in case the database was restored by hand
-        redaction_keeping.reapply_all(settings.common)
+        external_record.reapply_all(settings.common)
         db.session.remove()
         db.engine.dispose()  # connections must not be shared across a fork
     children = {
@@ -231,8 +231,8 @@ def _run_scheduler(app: Flask) -> None:
     Each pass first checks that pages are served, so that no notice period ends before an outage is recorded. In a
     cluster, an advisory lock lets one server run jobs at a time.
     """
-    from micro_projects.community.people.roll import carrying
-    from micro_projects.disclosure.sheets.making import make_due
+    from micro_projects.community.people.roll import import_worker
+    from micro_projects.disclosure.printouts.pdf_generation import make_due
     from micro_projects.server.scheduler import ClockCheckedWork, JobListingError, run, tick
 
     mark: Path = app.extensions["settings"].home / TICK_MARK
@@ -264,20 +264,20 @@ def _run_scheduler(app: Flask) -> None:
 
     logging.getLogger("apscheduler").setLevel(logging.ERROR)
     stop = _install_stop_event()
-    threading.Thread(target=carrying.run, args=(app, stop), name="rolls", daemon=True).start()
+    threading.Thread(target=import_worker.run, args=(app, stop), name="rolls", daemon=True).start()
     run(ClockCheckedWork(app, run_pass), TICK_SECONDS, stop)
 
 
 def _run_message_sender(app: Flask) -> None:
     """Run the message sender until stopped. It is separate from the scheduler because providers may be slow."""
-    from micro_projects.community.delivery import sending
+    from micro_projects.community.messaging import sending
 
     sending.run(app, _install_stop_event())
 
 
 def signer(app: Flask) -> None:
     """Run the log signer until stopped; it exits only between passes."""
-    signing.run_signer(app, _install_stop_event())
+    signing_signer.run_signer(app, _install_stop_event())
 
 
 def _install_stop_event() -> threading.Event:

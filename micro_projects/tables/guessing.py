@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from difflib import SequenceMatcher
 from functools import lru_cache
 
-from micro_projects.tables import kinds
+from micro_projects.tables import cell_types
 from micro_projects.tables.columns import (
     CellError,
     Column,
@@ -71,9 +71,11 @@ def guess_columns(
         column = table.by_key[key]
         rivals = [pair for pair in scores if pair[0] == key or pair[1] == place]
         tied = [pair for pair in rivals if scores[pair] == best]
-        if len(tied) == 1 and best >= (SAME if column.kind is kinds.AMOUNT else CONTAINS):
+        if len(tied) == 1 and best >= (SAME if column.kind is cell_types.AMOUNT else CONTAINS):
             guesses[key] = place
-        elif column.required or (column.kind in (kinds.AMOUNT, kinds.IDENTITY) and best >= CONTAINS):
+        elif column.required or (
+            column.kind in (cell_types.AMOUNT, cell_types.IDENTITY) and best >= CONTAINS
+        ):
             doubts |= {at: key for _, at in tied}
         for pair in rivals:
             del scores[pair]
@@ -82,7 +84,7 @@ def guess_columns(
 
 def _score_column_match(column: Column, heading: str, cells: Sequence[Value]) -> int:
     """Return the evidence that a column of the file is `column`; 0 if there is none or something contradicts it."""
-    cells = [cell for cell in cells if not kinds.says_none(kinds.compact(cell))]
+    cells = [cell for cell in cells if not cell_types.says_none(cell_types.compact(cell))]
     if not cells:
         return 0
     likeness = compare_heading(heading, column.headings)
@@ -91,11 +93,11 @@ def _score_column_match(column: Column, heading: str, cells: Sequence[Value]) ->
     ):
         return 0
     looks = column.looks or column.kind.looks
-    if looks and _most_cells_pass(cells, lambda cell: looks(kinds.as_text(cell))):
+    if looks and _most_cells_pass(cells, lambda cell: looks(cell_types.as_text(cell))):
         # One phone number on every row is the office's, not each resident's.
-        shared = column.kind in (kinds.PHONE, kinds.IDENTITY) and 3 * len(set(cells)) <= len(cells)
+        shared = column.kind in (cell_types.PHONE, cell_types.IDENTITY) and 3 * len(set(cells)) <= len(cells)
         # Names and dates occur in many roles, so their contents alone say little.
-        common = column.kind in (kinds.NAME, kinds.DAY) and not column.required
+        common = column.kind in (cell_types.NAME, cell_types.DAY) and not column.required
         return 0 if (shared and likeness < SAME) or (common and not likeness) else likeness + CONTAINS
     if likeness == SAME:
         return SAME

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import guessing, kinds
+from micro_projects.tables import cell_types, guessing
 from micro_projects.tables.choices import READ, Choices, Layout, SourceColumn, letter, sign_headings
 from micro_projects.tables.columns import (
     MONEY_UNIT,
@@ -314,7 +314,9 @@ def describe(found: Headings) -> Layout:
         label = (
             heading if counts[fold_heading(heading)] == 1 and len(heading) < 80 else f"@{letter(position)}"
         )
-        examples = list(dict.fromkeys(kinds.as_text(cell)[:24] for cell in samples.get(position, ())))[:2]
+        examples = list(dict.fromkeys(cell_types.as_text(cell)[:24] for cell in samples.get(position, ())))[
+            :2
+        ]
         columns.append(
             SourceColumn(
                 label,
@@ -448,8 +450,8 @@ def _find_heading_row(
 
 
 def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
-    """Match the cells of sheet row `row_index`, as a single heading row, to the known column `names`; return the headings
-    found.
+    """Match the cells of sheet row `row_index`, as a single heading row, to the known column `names`; return the
+    headings found.
     """
     heading_texts = {
         position: cell

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.tables import delimited, marked_up, spreadsheet
+from micro_projects.tables import delimited, html_tables, spreadsheet
 from micro_projects.tables.workbook import (
     EMPTY,
     KINDS,
@@ -29,6 +29,6 @@ def read_workbook(data: bytes, name: str = "") -> Workbook:
     if spreadsheet.is_spreadsheet(data):
         return Workbook(spreadsheet.sheets(data))
     text = delimited.decoded(data)
-    if marked_up.is_markup(text):
-        return Workbook(marked_up.sheets(text))
+    if html_tables.is_markup(text):
+        return Workbook(html_tables.sheets(text))
     return Workbook(text=remove_code_fences(text))

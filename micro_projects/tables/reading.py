@@ -10,7 +10,7 @@ from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import clean_line
-from micro_projects.tables import headings, kinds, spreadsheet
+from micro_projects.tables import cell_types, headings, spreadsheet
 from micro_projects.tables.choices import READ, Choices, Layout, letter
 from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
 from micro_projects.tables.headings import Headings
@@ -309,8 +309,8 @@ class _RowParser:
                 cells[column.key] = self._value(column, self._replace(column, cell), column_format)
             except CellError as error:
                 heading = self.at.written.get(self.at.places.get(column.key, -1), column.heading)
-                cell_text, options = kinds.as_text(cell), tuple(column.kind.words.values())
-                if error.why == EMPTY_BELOW and column.kind.merges and column.kind is not kinds.NAME:
+                cell_text, options = cell_types.as_text(cell), tuple(column.kind.words.values())
+                if error.why == EMPTY_BELOW and column.kind.merges and column.kind is not cell_types.NAME:
                     options = (DITTO, *options)
                 key = column.key if cell_text or options else ""
                 faults.append(
@@ -321,7 +321,7 @@ class _RowParser:
     def _replace(self, column: Column, cell: Value) -> Value:
         """Return what the user said the cell means, or else the cell; for a ditto, the cell above."""
         meanings = self.at.choices.meanings.get(column.key)
-        if meanings and (cell_text := kinds.as_text(cell)) in meanings:
+        if meanings and (cell_text := cell_types.as_text(cell)) in meanings:
             cell = self.replaced[column.heading, cell_text] = meanings[cell_text]
         if cell == DITTO and column.kind.merges:
             return self.above.get(self.at.places.get(column.key, -1), _NOTHING)

@@ -9,7 +9,7 @@ from decimal import Decimal
 
 from micro_projects.kernel.money import Money
 from micro_projects.tables import rows
-from micro_projects.tables.saving import to_xlsx_bytes
+from micro_projects.tables.reproducible_output import to_xlsx_bytes
 
 Cell = str | Money
 LONGEST = 11

@@ -9,12 +9,13 @@ import click
 from flask import current_app
 from flask.cli import with_appcontext
 
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require_found
-from micro_projects.voting.opening import import_actions, import_chain, recounting
-from micro_projects.voting.results import files as round_files
+from micro_projects.voting.decryption import recounting
+from micro_projects.voting.results import files as result_files
+from micro_projects.voting.round_import import actions, batches
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.web.access import permit
 from micro_projects.web.context import now
@@ -40,9 +41,9 @@ def round_group() -> None:
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:
     """Import a published round (.pb or .json) with its ballots, as already counted."""
     try:
-        by, place = _require_actor(login), places.named(community)
+        by, place = _require_actor(login), place_queries.named(community)
         permit(by, "round.import", place.id, place.path)
-        file_count = import_actions.read(path)
+        file_count = actions.read(path)
         for existing in queries.imported(place.id):
             if existing.frozen_hash.hex() == file_count.file.digest:
                 click.echo(
@@ -56,10 +57,10 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
         )
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             # Computed before the write transaction, so that it blocks no other writer.
-            prepared = import_actions.prepare_import(file_count, lambda done, of: bar.update(done - bar.pos))
+            prepared = actions.prepare_import(file_count, lambda done, of: bar.update(done - bar.pos))
         label, length = "Ballots stored; seen when all are", file_count.count.data.cast
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
-            round_ = import_chain.import_round(
+            round_ = batches.import_round(
                 by, place, file_count, prepared, lambda done, of: bar.update(done - bar.pos)
             )
         code, ballots = round_.code, round_.ballots
@@ -73,14 +74,14 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
 @round_group.command("export")
 @click.argument("code", metavar="ID")
 @click.option(
-    "--format", "format_", type=click.Choice(list(round_files.FORMATS)), default="pb", show_default=True
+    "--format", "format_", type=click.Choice(list(result_files.FORMATS)), default="pb", show_default=True
 )
 @click.pass_context
 @with_appcontext
 def export_command(ctx: click.Context, code: str, format_: str) -> None:
     """Write a counted round to standard output."""
     try:
-        click.echo(round_files.export(queries.round_or_404(code), format_), nl=False)
+        click.echo(result_files.export(queries.round_or_404(code), format_), nl=False)
     except Refused as error:
         _exit_with_error(ctx, code, error)
 
@@ -108,8 +109,8 @@ def recount_command(ctx: click.Context, code: str) -> None:
 
 def _require_actor(login: str) -> Actor:
     """Return the actor for a login name; raises `Refused` if there is no such account."""
-    account = require_found(people.account(login), rules.NO_ACCOUNT, login=login)
-    return require_found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
+    account = require_found(people_queries.account(login), rules.NO_ACCOUNT, login=login)
+    return require_found(people_queries.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
 
 
 def _exit_with_error(ctx: click.Context, subject: str, error: Refused) -> None:

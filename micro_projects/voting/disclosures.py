@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
-from micro_projects.voting.counting.words.texts import TIE_RULE
-from micro_projects.voting.keepers.rules import STEPS
-from micro_projects.voting.reconciliation import rules as reconcile_rules
+from micro_projects.voting.counting.messages.texts import TIE_RULE
+from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.rounds.rules import CHANNELS, FORMS, GROUNDS
+from micro_projects.voting.trustees.rules import STEPS
 
 KINDS = (
     DisclosureKind(
@@ -182,8 +182,8 @@ KINDS = (
 CODES = {
     "channels": CHANNELS,
     "form": FORMS,
-    "overdue_step": reconcile_rules.STEPS,
-    "pile": reconcile_rules.PILES,
+    "overdue_step": reconciliation_rules.STEPS,
+    "pile": reconciliation_rules.PILES,
     "round.held_by": {"worker": N_("社区工作人员")},
     "round.ground": GROUNDS,
     "round.step": STEPS,

@@ -10,30 +10,30 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, Select, exists, select
 
-from micro_projects.community.delivery import hookspecs as delivery_hooks
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.messaging import hookspecs as messaging_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice, RandomDraw
 from micro_projects.disclosure.log.queries import newest_of_each
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject, SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.kernel.tasks import TaskItem
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.voting import restoring, week
-from micro_projects.voting.entry import desk as paper_desk
+from micro_projects.voting import backup_recovery, hookspecs, tasks
+from micro_projects.voting.decryption import actions as decryption_actions
+from micro_projects.voting.double_entry import tasks as double_entry_tasks
 from micro_projects.voting.freezing.queries import (
     cost_of,
     is_not_repeated,
@@ -42,21 +42,20 @@ from micro_projects.voting.freezing.queries import (
     roll_until,
     versions,
 )
-from micro_projects.voting.keepers import actions as keeper_actions
-from micro_projects.voting.keepers import pages as keeper_pages
-from micro_projects.voting.keepers.queries import list_rounds_to_vote_or_return_share
-from micro_projects.voting.opening import actions as count_actions
-from micro_projects.voting.reconciliation import pages as reconcile_pages
-from micro_projects.voting.reconciliation import queries as reconcile_queries
+from micro_projects.voting.reconciliation import pages as reconciliation_pages
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.results import files as round_files
-from micro_projects.voting.results import noticed
+from micro_projects.voting.results import files as result_files
+from micro_projects.voting.results import notice_queries
 from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
+from micro_projects.voting.trustees import actions as trustee_actions
+from micro_projects.voting.trustees import pages as trustee_pages
+from micro_projects.voting.trustees.queries import list_rounds_to_vote_or_return_share
 from micro_projects.web import context
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -94,8 +93,8 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """
     motions = []
     for round_ in queries.of_place(place_id, "counted"):
-        proof = reconcile_queries.proof(round_.id)
-        if not reconcile_queries.may_be_adopted(round_):
+        proof = reconciliation_queries.proof(round_.id)
+        if not reconciliation_queries.may_be_adopted(round_):
             continue
         facts: dict[str, Any] = {"round": round_.code}
         if proof is not None:
@@ -166,11 +165,11 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
     cycle_ids = {
         cycle_id
         for cycle_id in {proposal.cycle_id for proposal in earliest if proposal.cycle_id}
-        if cycles.by_id(cycle_id).pack.simplified_resolve_by == "council"
+        if cycle_queries.by_id(cycle_id).pack.simplified_resolve_by == "council"
         and all(round_.state == "void" for round_ in queries.list_by_procedure(cycle_id, simplified=True))
     }
     ids = [proposal.id for proposal in earliest]
-    texts, current_opinions = versions(ids), opinions.in_force(ids)
+    texts, current_opinions = versions(ids), opinion_queries.in_force(ids)
     return [
         _draft_resolution(
             proposal.id,
@@ -232,8 +231,8 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         ]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
-        files, withheld = round_files.attached_to(notice), noticed.load_result_notice(round_).withheld
-        files = round_files.attachments(round_) if files is None else files
+        files, withheld = result_files.attached_to(notice), notice_queries.load_result_notice(round_).withheld
+        files = result_files.attachments(round_) if files is None else files
         files = {name: file for name, file in files.items() if name not in withheld}
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")
 
@@ -250,7 +249,7 @@ def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> No
 def lot_drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Continue a round's count after its tie-breaking draw."""
     if lot.subject_kind == "round":
-        count_actions.lot_drawn(queries.by_id(lot.subject_id), by, now)
+        decryption_actions.lot_drawn(queries.by_id(lot.subject_id), by, now)
 
 
 def resolved_hash(proposal_id: int) -> bytes | None:
@@ -288,11 +287,11 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     else:
         title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=result_row.tally.votes)
     url = url_for("voting.result", code=round_.code) + f"#p-{result_row.project.code}"
-    reason = round_files.explanations([result_row], round_files.build_formatter(_, [result_row])).get(
+    reason = result_files.explanations([result_row], result_files.build_formatter(_, [result_row])).get(
         result_row.project.code, ""
     )
     entry = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
-    if round_.state == "counted" and reconcile_queries.could_change(round_):
+    if round_.state == "counted" and reconciliation_queries.could_change(round_):
         entry["now"] = _("这一轮的票数差异可能改变入选项目，结果不能确认，只能作废重投。")
     return entry
 
@@ -340,14 +339,14 @@ def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the user's voting tasks: ballots to cast, key shares to return, paper work, council and district
     decisions.
     """
-    items = paper_desk.items(actor, now)
+    items = double_entry_tasks.items(actor, now)
     for own_round in (
         list_rounds_to_vote_or_return_share(actor, now) if actor.rolls or not actor.roles else ()
     ):
         items += (
             [_build_vote_task(own_round)]
             if own_round.state == "open"
-            else keeper_pages.list_former_trustee_tasks(actor, own_round)
+            else trustee_pages.list_former_trustee_tasks(actor, own_round)
         )
     paths = [holding.path for holding in actor.holdings if holding.role in ("moderator", "district")]
     since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
@@ -409,33 +408,33 @@ def lot_wanted() -> ColumnElement[bool]:
 
 
 BINDINGS = (
-    disclosure_hooks.select_lot_needed.bind("tie", lot_wanted),
-    letter_hooks.describe_subjects.bind("round", describe),
-    journal_hooks.find_interested_people.bind("round", interested),
-    delivery_hooks.find_excluded_recipients.bind("round.need_not_vote", queries.need_not_vote),
-    cycle_hooks.list_due_motions.bind("result.adopt", results_due),
-    cycle_hooks.apply_motion_decision.bind("result.adopt", result_decided),
-    cycle_hooks.list_due_motions.bind("result.void", voids_due),
-    cycle_hooks.apply_motion_decision.bind("result.void", void_decided),
-    cycle_hooks.list_due_motions.bind("proposal.resolve", proposals_due),
-    cycle_hooks.apply_motion_decision.bind("proposal.resolve", proposal_decided),
-    disclosure_hooks.apply_upheld_objection.bind("round", objection_upheld),
-    proposal_hooks.draft_upcoming_motions.bind("proposal.resolve", draft_upcoming),
-    proposal_hooks.select_round_simplified.bind(queries.select_simplified),
-    proposal_hooks.get_voted_text_hash.bind(resolved_hash),
-    proposal_hooks.get_voted_cost.bind(resolved_cost),
-    web_hooks.list_desk_items.bind("voting", list_tasks),
-    web_hooks.list_desk_items.bind("voting.week", week.list_tasks),
-    web_hooks.list_desk_items.bind("voting.reconcile", reconcile_pages.list_tasks),
-    web_hooks.list_desk_items.bind("voting.keepers", keeper_pages.list_tasks),
-    voting_hooks.round_frozen.bind(keeper_actions.notify_trustees_on_freeze),
-    disclosure_hooks.lot_drawn.bind("tie", lot_drawn),
-    disclosure_hooks.lot_drawn.bind(sample_rules.PURPOSE, sample_actions.drawn),
-    proposal_hooks.result_objection_upheld.bind(round_void),
-    proposal_hooks.proposals_disqualified.bind(result_actions.not_approvable),
-    proposal_hooks.collect_proposal_history.bind(proposal_life),
-    people_hooks.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
-    web_hooks.backup_restored.bind(restoring.restored),
-    cycle_hooks.check_cycle_unfinished.bind(unfinished),
-    cycle_hooks.select_cycle_unfinished.bind(queries.cycle_waits),
+    disclosure_hookspecs.select_lot_needed.bind("tie", lot_wanted),
+    inbox_hookspecs.describe_subjects.bind("round", describe),
+    audit_trail_hookspecs.find_interested_people.bind("round", interested),
+    messaging_hookspecs.find_excluded_recipients.bind("round.need_not_vote", queries.need_not_vote),
+    cycle_hookspecs.list_due_motions.bind("result.adopt", results_due),
+    cycle_hookspecs.apply_motion_decision.bind("result.adopt", result_decided),
+    cycle_hookspecs.list_due_motions.bind("result.void", voids_due),
+    cycle_hookspecs.apply_motion_decision.bind("result.void", void_decided),
+    cycle_hookspecs.list_due_motions.bind("proposal.resolve", proposals_due),
+    cycle_hookspecs.apply_motion_decision.bind("proposal.resolve", proposal_decided),
+    disclosure_hookspecs.apply_upheld_objection.bind("round", objection_upheld),
+    proposal_hookspecs.draft_upcoming_motions.bind("proposal.resolve", draft_upcoming),
+    proposal_hookspecs.select_round_simplified.bind(queries.select_simplified),
+    proposal_hookspecs.get_voted_text_hash.bind(resolved_hash),
+    proposal_hookspecs.get_voted_cost.bind(resolved_cost),
+    web_hookspecs.list_desk_items.bind("voting", list_tasks),
+    web_hookspecs.list_desk_items.bind("voting.week", tasks.list_tasks),
+    web_hookspecs.list_desk_items.bind("voting.reconcile", reconciliation_pages.list_tasks),
+    web_hookspecs.list_desk_items.bind("voting.keepers", trustee_pages.list_tasks),
+    hookspecs.round_frozen.bind(trustee_actions.notify_trustees_on_freeze),
+    disclosure_hookspecs.lot_drawn.bind("tie", lot_drawn),
+    disclosure_hookspecs.lot_drawn.bind(sample_rules.PURPOSE, sample_actions.drawn),
+    proposal_hookspecs.result_objection_upheld.bind(round_void),
+    proposal_hookspecs.proposals_disqualified.bind(result_actions.not_approvable),
+    proposal_hookspecs.collect_proposal_history.bind(proposal_life),
+    people_hookspecs.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
+    web_hookspecs.backup_restored.bind(backup_recovery.restored),
+    cycle_hookspecs.check_cycle_unfinished.bind(unfinished),
+    cycle_hookspecs.select_cycle_unfinished.bind(queries.cycle_waits),
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
 from micro_projects.kernel.money import Money

@@ -11,25 +11,25 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, and_, select
 
-from micro_projects.community.journal.queries import watch_recent_transitions
-from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail.queries import watch_recent_transitions
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
-from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.voting.freezing import actions as freeze_actions
+from micro_projects.voting import hookspecs
+from micro_projects.voting.decryption import actions as decryption_actions
+from micro_projects.voting.decryption import queries as decryption_queries
+from micro_projects.voting.freezing import actions as freezing_actions
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing import shortfall
-from micro_projects.voting.keepers import jobs as keeper_jobs
-from micro_projects.voting.opening import actions as count_actions
-from micro_projects.voting.opening import queries as count_queries
-from micro_projects.voting.reconciliation import jobs as reconcile_jobs
+from micro_projects.voting.reconciliation import jobs as reconciliation_jobs
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import actions, enrolment, queries, roots, telling
+from micro_projects.voting.results import files as result_files
+from micro_projects.voting.rounds import actions, announcements, enrolment, queries, roots
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
+from micro_projects.voting.trustees import jobs as trustee_jobs
 
 Step = Callable[..., object]
 """A job step, called with (actor, round, now) and the precomputed value if the job has `ahead`."""
@@ -55,25 +55,25 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
         return
     candidates_by_cycle = freezing_queries.candidates([due.cycle_id for due in due_cycles], simplified)
     for due in due_cycles:
-        cycle = cycles.by_id(due.cycle_id)
+        cycle = cycle_queries.by_id(due.cycle_id)
         candidates = candidates_by_cycle.get(cycle.id, [])
         if not candidates or (due.number > 1 and freezing_queries.awaits_approval(cycle.id)):
             continue
         earlier = queries.list_by_procedure(cycle.id, simplified) if due.number > 1 else []
         void_round = earlier[-1] if earlier else None
-        if not freeze_actions.may_freeze(cycle, candidates, now):
+        if not freezing_actions.may_freeze(cycle, candidates, now):
             if any(candidate.standing.back_in_vain for candidate in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
             elif void_round and (
-                overdue := freeze_actions.list_unready_past_deadline(cycle, candidates, now)
+                overdue := freezing_actions.list_unready_past_deadline(cycle, candidates, now)
             ):
                 first = overdue[0].proposal
                 yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
-        if void_round and freeze_actions.waits_after_void(void_round, now):
+        if void_round and freezing_actions.waits_after_void(void_round, now):
             continue
         lacks_money = shortfall.funds_nothing(cycle, candidates)
-        if lacks_money and voting_hooks.check_budget_held_elsewhere(cycle.id):
+        if lacks_money and hookspecs.check_budget_held_elsewhere(cycle.id):
             continue
         if not lacks_money:
             yield Due(f"{cycle.id}:{due.number}", now)
@@ -84,7 +84,7 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
 
 def _read_roll(due: Due) -> enrolment.RollSnapshot:
     """Read the voter roll for the cycle named in the job's key."""
-    cycle = cycles.by_id(int(due.key.split(":")[0]))
+    cycle = cycle_queries.by_id(int(due.key.split(":")[0]))
     return enrolment.read(cycle.pack.unit, cycle.place_id)
 
 
@@ -93,17 +93,17 @@ def freeze(due: Due, now: datetime, roll: enrolment.RollSnapshot | None = None) 
     that are unfunded, excluded or not ready.
     """
     cycle_id, action, *_ = due.key.split(":")
-    cycle, simplified = cycles.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
+    cycle, simplified = cycle_queries.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
     if action == UNFUNDED:
-        freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
+        freezing_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif action == SPENT:
         shortfall.defer_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif action == EXCLUDED:
-        freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now, simplified=simplified)
+        freezing_actions.leave_excluded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif action == UNREADY:
-        freeze_actions.leave_unready(CLOCK_ACTOR, cycle, now, simplified=simplified)
+        freezing_actions.leave_unready(CLOCK_ACTOR, cycle, now, simplified=simplified)
     else:
-        freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll, simplified=simplified)
+        freezing_actions.freeze(CLOCK_ACTOR, cycle, now, roll, simplified=simplified)
 
 
 def _build_round_job(
@@ -116,11 +116,11 @@ def _build_round_job(
     conditions: Sequence[ColumnElement[bool]] = (),
     batch_step: Callable[[Round], bool] | None = None,
 ) -> Job:
-    """Build a scheduled job that runs `step` on each voting round that `load_rounds` finds in `states`, once `due_at` has
-    passed.
+    """Build a scheduled job that runs `step` on each voting round that `load_rounds` finds in `states`, once
+    `due_at` has passed.
 
-    `prepare` precomputes a value for `step` before the write lock is taken. `conditions` holds SQL conditions that every
-    due round meets. `batch_step` does one batch of the work in its own transaction.
+    `prepare` precomputes a value for `step` before the write lock is taken. `conditions` holds SQL conditions that
+    every due round meets. `batch_step` does one batch of the work in its own transaction.
     """
 
     def list_due(now: datetime) -> Iterator[Due]:
@@ -185,7 +185,7 @@ def _get_counting_time(round_: Round) -> datetime | None:
 
 def _list_due_counts(now: datetime) -> Iterator[Due]:
     """Yield rounds due for counting: once after decryption, and again after a tie-breaking draw."""
-    for round_id, at in count_queries.uncounted():
+    for round_id, at in decryption_queries.uncounted():
         if at <= now:
             yield Due(f"{round_id}:{at.isoformat()}", at)
 
@@ -227,9 +227,9 @@ JOBS = (
         conditions=[queries.ENROLLING],
         batch_step=enrolment.write_next_batch,
     ),
-    *keeper_jobs.JOBS,
+    *trustee_jobs.JOBS,
     _build_round_job("round.open", ("frozen",), _get_opening_time, actions.open_round),
-    telling.JOB,
+    announcements.JOB,
     _build_round_job(
         "round.close",
         ("open",),
@@ -239,29 +239,29 @@ JOBS = (
         conditions=[Round.closes_at <= NOW],
     ),
     _build_round_job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
-    *reconcile_jobs.JOBS,
+    *reconciliation_jobs.JOBS,
     _build_round_job(
         "round.unseal",
         ("reconciled",),
         _get_decryption_time,
-        count_actions.unseal,
-        prepare=count_actions.prepare_records,
+        decryption_actions.unseal,
+        prepare=decryption_actions.prepare_records,
     ),
     _build_round_job(
         "round.finish_opening",
         ("reconciled",),
         _get_ballot_cleanup_time,
-        count_actions.finish_opening,
+        decryption_actions.finish_opening,
         conditions=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
-        batch_step=count_actions.delete_sealed_batch,
+        batch_step=decryption_actions.delete_sealed_batch,
     ),
     replace(
         _build_round_job(
             "round.count",
             ("reconciled",),
             _get_counting_time,
-            count_actions.count_round,
-            prepare=count_actions.prepare_count,
+            decryption_actions.count_round,
+            prepare=decryption_actions.prepare_count,
         ),
         due=_list_due_counts,
     ),
@@ -278,11 +278,11 @@ JOBS = (
         "round.destroy_key",
         ("reconciled", "void", *COUNTED),
         _get_key_destruction_time,
-        count_actions.destroy_key,
+        decryption_actions.destroy_key,
         queries.with_key,
-        prepare=count_actions.recounted,
+        prepare=decryption_actions.recounted,
         conditions=[queries.HAS_KEY],
-        batch_step=count_actions.delete_sealed_batch,
+        batch_step=decryption_actions.delete_sealed_batch,
     ),
     replace(
         _build_round_job(
@@ -291,7 +291,7 @@ JOBS = (
             lambda round_: round_.state_since,
             result_actions.post_result,
             queries.without_notice,
-            prepare=round_files.attachments,
+            prepare=result_files.attachments,
         ),
         turns_on=watch_recent_transitions(Round),
     ),

@@ -15,16 +15,16 @@ from markupsafe import Markup
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.codes import panel as code_panel
-from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.paper import pages as paper_pages
 from micro_projects.voting.results import receipt_views
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees import pages as trustee_pages
 
 Panel = Callable[[Round, Actor | None, datetime], Markup | None]
 
 PANELS: tuple[Panel, ...] = (
     code_panel.without_account,
-    keeper_pages.panel,
+    trustee_pages.panel,
     paper_pages.panel,
     receipt_views.panel,
 )

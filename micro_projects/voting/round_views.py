@@ -6,21 +6,21 @@ from typing import Any
 
 from flask import redirect, render_template, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import round_course, round_panels
+from micro_projects.voting import round_panels, round_timeline
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.freezing.queries import review_until
-from micro_projects.voting.keepers.queries import get_closing_time
-from micro_projects.voting.paper import specimen as printing
-from micro_projects.voting.reconciliation import pages as reconcile_pages
+from micro_projects.voting.paper import specimen as paper_specimen
+from micro_projects.voting.reconciliation import pages as reconciliation_pages
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, rules, void_queries
-from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import translate_refusal
@@ -34,7 +34,7 @@ from micro_projects.web.preview import publish
 @allow("round.read")
 def index(place: str, year: Slug) -> Any:
     """List a community's rounds for a year, and its imported rounds."""
-    community = places.place(place)
+    community = place_queries.place(place)
     rounds = [*queries.listed(community.id, year), *queries.imported(community.id)]
     return render_template(
         "voting/index.html",
@@ -59,14 +59,14 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
     """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
-    pending = round_course.load_pending_state(round_)
+    pending = round_timeline.load_pending_state(round_)
     motion = pending.motion if round_.state in rules.RUNNING else None
     needs_consent = motion is not None and void_queries.needs_consent(round_, motion)
     if motion is not None:
         record_version(motion.id)
-    steps = round_course.build_timeline(round_, by_channel, pending, now())
+    steps = round_timeline.build_timeline(round_, by_channel, pending, now())
     lines = queries.projects(round_.id)
-    approved_titles, will_repeat = round_course.after_void(round_)
+    approved_titles, will_repeat = round_timeline.after_void(round_)
     if round_.without_vote:
         form.offer(rules.GROUNDS_WITHOUT_VOTE)
     return render_template(
@@ -80,14 +80,14 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
         lines=lines,
         map=ballot_map.on_page(lines),
         held=pending.held,
-        roll_until=round_course.roll_awaited(round_),
+        roll_until=round_timeline.roll_awaited(round_),
         review_until=review_until(round_, now()) if round_.state == "void" else None,
         staying=approved_titles,
         again=will_repeat,
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),
-        difference=reconcile_pages.difference(round_, actor) if pending.differs else "",
+        difference=reconciliation_pages.difference(round_, actor) if pending.differs else "",
         panels=round_panels.render_panels(round_, actor, now()),
         by_channel=by_channel,
         voted=sum(by_channel.values()),
@@ -115,7 +115,7 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
 @allow("round.read")
 def specimen(code: str) -> Any:
     """Download the round's specimen ballot as a PDF."""
-    return documents.send_pdf(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
+    return documents.send_pdf(lambda: paper_specimen.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")

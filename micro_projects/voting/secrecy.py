@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from micro_projects.voting.keepers.queries import has_trustees
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees.queries import has_trustees
 
 PATH = "/ballot-secrecy"
 

@@ -115,8 +115,8 @@ def _redisplay(
 def _insert_errors_and_lost_text(
     response: Response, reasons: Sequence[str] = (), error_lines: Sequence[str] = ()
 ) -> None:
-    """Insert into an HTML response the error lines `error_lines` (unless it already shows one of `reasons`) and any submitted
-    long texts it lacks, so that nothing typed is lost.
+    """Insert into an HTML response the error lines `error_lines` (unless it already shows one of `reasons`) and any
+    submitted long texts it lacks, so that nothing typed is lost.
     """
     if response.mimetype != "text/html" or response.is_streamed:
         return

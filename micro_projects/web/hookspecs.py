@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.hooks import Event, Hook, KindHook
+from micro_projects.kernel.tasks import TaskItem
 from micro_projects.web import sole_community
 from micro_projects.web.pending_disclosure import WouldPublish
 

@@ -50,8 +50,8 @@ class DuplicateSubmission(Exception):  # noqa: N818 - an answer, not an error
 
 
 def require_new(what: str, now: datetime) -> None:
-    """Record the current submission, or raise `DuplicateSubmission` if it is a duplicate in mode `what` (`PAGE` or `WORDS`).
-    Call inside a write transaction. Requests without a page token are not checked.
+    """Record the current submission, or raise `DuplicateSubmission` if it is a duplicate in mode `what` (`PAGE` or
+    `WORDS`). Call inside a write transaction. Requests without a page token are not checked.
     """
     if not has_request_context() or not request.form.get(ONCE):
         return

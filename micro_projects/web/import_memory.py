@@ -8,7 +8,7 @@ from flask import has_request_context, request
 from sqlalchemy import delete, select
 
 from micro_projects.extensions import db
-from micro_projects.tables import Choices, Layout, Table, kinds
+from micro_projects.tables import Choices, Layout, Table, cell_types
 from micro_projects.tables.choices import READ
 from micro_projects.web.models import ImportMapping
 from micro_projects.web.transactions import begin_write
@@ -62,7 +62,7 @@ def _filter_reusable_choices(table: Table, choices: Choices) -> Choices:
     values = {
         column.key: meanings
         for column in table.columns
-        if (column.kind.words or column.kind is kinds.TEXT) and column.key not in _PERSONAL
+        if (column.kind.words or column.kind is cell_types.TEXT) and column.key not in _PERSONAL
         if (meanings := {old: new for old, new in choices.meanings.get(column.key, {}).items() if old})
     }
     # Which of several similar sheets to read is a new question each time.

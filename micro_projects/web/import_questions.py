@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Protocol
 
 from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Choices, Layout, Table, kinds
+from micro_projects.tables import Choices, Layout, Table, cell_types
 from micro_projects.tables.choices import SourceColumn
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.rows import Fault
@@ -117,7 +117,7 @@ def build_column_questions(
         Fault(0, "", key=required_column.key, options=tuple(required_column.kind.words.values()))
         for required_column in missing
         if required_column.kind.merges
-        and required_column.kind not in (kinds.NAME, kinds.HOUSEHOLD)
+        and required_column.kind not in (cell_types.NAME, cell_types.HOUSEHOLD)
         and required_column is not table.columns[0]
     ]
     return ColumnQuestions(
@@ -169,6 +169,6 @@ def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Faul
             continue
         covered.add((fault.key, fault.value))
         # Different numbers that a spreadsheet rounded to the same text have no common answer.
-        if counts[fault.key, fault.value] == 1 or fault.why not in (kinds.LOST, kinds.CUT):
+        if counts[fault.key, fault.value] == 1 or fault.why not in (cell_types.LOST, cell_types.CUT):
             questions.append(ValueQuestion(fault.key, column.heading, fault.value, fault.options))
     return [*questions, *answered]

@@ -19,7 +19,7 @@ from itsdangerous import BadSignature, URLSafeTimedSerializer
 
 from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.refusal import N_, Refusal, Refused
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs
 from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE
 from micro_projects.web.pending_disclosure import WouldPublish
@@ -83,9 +83,9 @@ def digest_of(would: tuple[WouldPublish, ...]) -> str:
 def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Iterator[datetime]:
     """Open a write transaction that commits only if the user has previewed its disclosures, or it has none.
 
-    Otherwise it rolls back and raises `PreviewRequired`. Raises `GoBack` if the user clicked Back on the preview. For forms
-    filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of the
-    digest. `always` asks for confirmation even if nothing is disclosed.
+    Otherwise it rolls back and raises `PreviewRequired`. Raises `GoBack` if the user clicked Back on the preview.
+    For forms filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of
+    the digest. `always` asks for confirmation even if nothing is disclosed.
     """
     if BACK in request.form:
         raise GoBack(NOT_YET)
@@ -188,7 +188,7 @@ def init(app: Flask) -> None:
     @app.errorhandler(PreviewRequired)
     def unseen(error: PreviewRequired) -> Any:
         """Render the preview of what an action would publish, with a form to confirm it."""
-        page = web_hooks.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
+        page = hookspecs.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)

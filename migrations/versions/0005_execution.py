@@ -2685,11 +2685,10 @@ def _sealed_quotations() -> None:
         "SELECT p.id, p.number, s.code FROM procurement p JOIN subject s ON s.id = p.project_id WHERE p.opened_at IS NULL"
     ):
         # keys are files of the installation that is brought up, in the form its present program reads
-        from micro_projects.execution.procurement import keys as procurement_keys
         from micro_projects.execution.procurement import sealing as procurement_sealing
         from micro_projects.execution.procurement.receipt import QuotationContent
 
-        key = procurement_keys.pairs().make()
+        key = procurement_sealing.pairs().make()
         say("UPDATE procurement SET public_key = :key WHERE id = :id", key=key, id=invitation["id"])
         for row in rows(
             "SELECT q.id, q.amount, q.text, f.credit_code FROM quotation q JOIN contractor f ON f.id = q.contractor_id "  # noqa: S608 - a number

@@ -1,5 +1,5 @@
 // Slips by which people get into their account: four to an A4 sheet, cut along three lines
-// (micro_projects/community/people/activation/printing.py).
+// (micro_projects/community/people/activation/slip_pdf.py).
 #import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, words
 
 #set document(

@@ -1,5 +1,5 @@
 // What everybody is told, for whom no message reaches: five slips to an A4 sheet, cut along four lines
-// (micro_projects/community/delivery/paper.py).
+// (micro_projects/community/messaging/notice_slips.py).
 #import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, words
 
 #set document(

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from makers.proposals import Story
+from builders.proposals import Story
 from support import voting as voting_support
 from support.api import APP, CALLBACK, ApiClient
 

@@ -3,13 +3,13 @@
 import pytest
 from sqlalchemy import select
 
-from makers.objecting import latest_notice
-from makers.projects import settled
-from makers.proposals import TEXT
-from micro_projects.disclosure.log import queries as notices
+from builders.objections import latest_notice
+from builders.projects import settled
+from builders.proposals import TEXT
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.models import EvaluationAnswer
 from micro_projects.web.transactions import begin_write
@@ -18,13 +18,16 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def redact(founded, notice, wanted):
-    entry = notices.entry_of(notice)
-    log, names = db.session.get_one(Log, entry.log_id), [p.name for p in notices.parts(entry) if wanted(p)]
+    entry = log_queries.entry_of(notice)
+    log, names = (
+        db.session.get_one(Log, entry.log_id),
+        [p.name for p in log_queries.parts(entry) if wanted(p)],
+    )
     with begin_write() as now:
-        row = redactions.request(
+        row = redaction_actions.request(
             founded.actor("officer", now), entry, log, names, "personal", "个人信息保护法", now
         )
-        redactions.confirm(founded.actor("district", now), row, log, now)
+        redaction_actions.confirm(founded.actor("district", now), row, log, now)
 
 
 def test_redacted_text_leaves_the_proposal_and_the_notice(story, connect, founded):
@@ -49,7 +52,7 @@ def test_a_result_can_be_objected_to_and_redacted(voting, connect, founded):
     assert db.session.execute(select(Objection.code, Objection.shielded)).one() == (created["code"], True)
     assert api.get(f"/notices/{code}")["subjects"][0]["open_objections"] == 1
     assert all(row["explanation"] for row in api.get(result)["projects"])
-    redact(founded, notices.notice(code), lambda part: part.name == "explanations")
+    redact(founded, log_queries.notice(code), lambda part: part.name == "explanations")
     assert [row["explanation"] for row in api.get(result)["projects"]] == [""] * 3
 
 

@@ -6,13 +6,13 @@ from io import BytesIO
 import pytest
 from sqlalchemy import func, select
 
-from makers.pictures import picture
-from makers.proposals import TEXT
+from builders.pictures import picture
+from builders.proposals import TEXT
 from micro_projects.api.models import ApiRequest
-from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import ModerationReview
+from micro_projects.deliberation.moderation import review_actions
+from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.extensions import db
-from micro_projects.proposals.points import queries as points
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.api import IDEA
@@ -37,7 +37,7 @@ def test_a_proposal_with_a_photo_appears_on_the_pages(story, connect, client):
     off_map = api.send("POST", "/proposals", json=body | {"position": {"longitude": 0, "latitude": 0}})
     assert off_map.json["type"].endswith(":point_off_map")
     created = api.post("/proposals", body | {"position": {"longitude": 114.503, "latitude": 21.9065}})
-    assert points.newest(db.session.scalar(select(Proposal.id))).grid == "FT-LH-G1"
+    assert location_queries.newest(db.session.scalar(select(Proposal.id))).grid == "FT-LH-G1"
     assert IDEA["wish"] in client.get(created["url"]).text
     read = connect().get(f"/proposals/{created['code']}")
     assert (

@@ -5,8 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from makers.ledgers import FINISHED, import_rows
-from micro_projects.disclosure.log.disclosing import disclose_about
+from builders.ledgers import FINISHED, import_rows
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.i18n.messages import build_message

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from support import stations
+from support import year_snapshots
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -28,7 +28,9 @@ def serve(run_folder: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterato
         def at(station: str) -> str:
             if station not in served:
                 copy = tmp_path_factory.mktemp(station) / "home"
-                served[station] = open_until_the_end.enter_context(stations.served(run_folder, station, copy))
+                served[station] = open_until_the_end.enter_context(
+                    year_snapshots.served(run_folder, station, copy)
+                )
             return served[station]
 
         yield at

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from browser.test_session import Arrive
     from playwright.sync_api import Page
 
-    from makers.council import Council
+    from builders.council import Council
 
 __all__ = ["arrive", "council"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.founded]

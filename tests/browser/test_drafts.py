@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.proposals import Story
-from micro_projects.community.people import queries as people
+from builders.proposals import Story
+from micro_projects.community.people import queries as people_queries
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def test_draft_is_restored_only_for_its_author(story: Story, page: Page) -> None
 
 
 def test_assisted_draft_is_restored_only_for_same_resident(story: Story, page: Page) -> None:
-    first, second = people.roll(story.founded.community)[40:42]
+    first, second = people_queries.roll(story.founded.community)[40:42]
     sign_in_and_open(page, "worker1", f"{NEW}?resident={first.code}")
     page.fill("[name=title]", "楼上的空调滴水")
     page.goto(f"{NEW}?resident={second.code}")

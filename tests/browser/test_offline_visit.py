@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.oversight import SupervisionScenario
-from makers.pictures import picture
+from builders.oversight import SupervisionScenario
+from builders.pictures import picture
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import again
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones.models import MilestoneCheck
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
@@ -185,7 +185,7 @@ def test_late_offline_inspection_is_kept_as_visit(
     send(phone)
     wait_for_status(phone, "等有网络时自动发出")
     with begin_write() as now:
-        other, milestone = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
+        other, milestone = works.as_(works.seated()[1]), project_queries.milestone(works.project.id, 1)
         milestone_actions.inspect(other, works.project, milestone, True, "", now)
     line.restore()
     wait_for_status(phone, "提交失败")

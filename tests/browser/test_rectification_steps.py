@@ -9,16 +9,16 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
-from makers.pictures import PDF
-from makers.projects import Works
-from micro_projects.disclosure.checking import printed
+from builders.pictures import PDF
+from builders.projects import Works
+from micro_projects.disclosure.browser_verification import assets
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.transactions import begin_write
-from micro_projects.web.zipping import zipped
+from micro_projects.web.zip_stream import zipped
 from support.guides import FOLDER, Reader
 
 pytestmark = [pytest.mark.founded, pytest.mark.browser]
@@ -104,10 +104,10 @@ def test_the_bundle_check_accepts_redactions_and_detects_changes(page, live_serv
     with begin_write() as now:
         entry = db.session.scalars(db.select(LogEntry).filter_by(kind="money.pay")).one()
         log = db.session.get_one(Log, entry.log_id)
-        request = redactions.request(
+        request = redaction_actions.request(
             works.as_("officer"), entry, log, ["person-1"], "personal", "第四十七条", now
         )
-        redactions.confirm(works.as_("district"), request, log, now)
+        redaction_actions.confirm(works.as_("district"), request, log, now)
     content = make_bundle(works)
     with ZipFile(BytesIO(content)) as archive:
         files = {path: archive.read(path) for path in archive.namelist()}
@@ -131,7 +131,7 @@ def test_the_bundle_check_accepts_redactions_and_detects_changes(page, live_serv
         ({"public": bytes(32)}, "不是纸上印的"),
         ({"root": bytes(32)}, "被改写过"),
     ):
-        address = printed.address(live_server, log.code, entry.index, **genuine | other)
+        address = assets.address(live_server, log.code, entry.index, **genuine | other)
         assert message in check_bundle(page, content, address)[1]
     assert "地址不完整" in check_bundle(page, content, address[:-5])[1]
 

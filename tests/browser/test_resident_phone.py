@@ -3,14 +3,14 @@
 import pytest
 from playwright.sync_api import expect
 
-from makers.pictures import picture
-from makers.projects import SUPERVISOR, Works
-from makers.proposals import TEXT, Story
-from makers.troubles import Neighbourhood
+from builders.pictures import picture
+from builders.problem_reports import Neighbourhood
+from builders.projects import SUPERVISOR, Works
+from builders.proposals import TEXT, Story
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.points import queries as points
+from micro_projects.proposals.locations import queries as location_queries
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.web.transactions import begin_write
@@ -66,8 +66,8 @@ def test_proposes_with_photos_and_a_position_in_one_form(phone, inside, clock, f
     click(phone, "提交提案")
     phone.wait_for_url("**/receipt")
     proposal = queries.by_code("FT-LH-2026-002")
-    assert (proposal.estimate, len(photos.list_photos(proposal.id))) == (Money.yuan(35_000), 2)
-    assert points.newest(proposal.id).grid == "FT-LH-G1"
+    assert (proposal.estimate, len(photo_queries.list_photos(proposal.id))) == (Money.yuan(35_000), 2)
+    assert location_queries.newest(proposal.id).grid == "FT-LH-G1"
 
 
 def test_large_print_asks_one_question_per_screen(phone, inside, clock, founded, live_server):

@@ -7,11 +7,11 @@ from datetime import timedelta
 
 import pytest
 
-from makers import conditions
-from makers.council import Council
-from makers.pictures import picture
-from makers.proposals import OTHER, Story
-from micro_projects.cycles.pack import Ruleset
+from builders import conditions
+from builders.council import Council
+from builders.pictures import picture
+from builders.proposals import OTHER, Story
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions.queries import unmet
 from micro_projects.web.formatting import ZONE

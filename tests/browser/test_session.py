@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.council import Council
+from builders.council import Council
 from micro_projects.deliberation.council.live import door_actions, door_rules
 from support.founded import PASSWORD
 

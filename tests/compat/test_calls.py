@@ -2,12 +2,12 @@
 
 import pytest
 
-from micro_projects.community.delivery import hookspecs as delivery_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.messaging import hookspecs as messaging_hookspecs
 from micro_projects.compat.legacy import hook_tables
 from micro_projects.compat.legacy.calls import Calls, calls
 from micro_projects.cycles import hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.kernel.subject import Subject
 
 
@@ -71,7 +71,7 @@ def test_hook_kinds_are_listed_in_registration_order():
 
 
 def test_string_and_typed_hooks_share_registrations(monkeypatch):
-    hook = letter_hooks.describe_subjects
+    hook = inbox_hookspecs.describe_subjects
     monkeypatch.setattr(hook, "functions", {})
     calls.answer("describe", "old", lambda ids: ("old", ids))
     hook.bind("new", lambda ids: ("new", ids)).register()
@@ -85,7 +85,7 @@ def test_string_and_typed_hooks_share_registrations(monkeypatch):
 
 
 def test_string_and_typed_events_share_listeners_per_kind(monkeypatch):
-    event = cycle_hooks.check_cycle_unfinished
+    event = cycle_hookspecs.check_cycle_unfinished
     monkeypatch.setattr(event, "functions", {})
     event.bind(lambda cycle_id: cycle_id == 1).register()
     calls.listen("cycle_unfinished", "cycle", lambda cycle_id: cycle_id == 2)
@@ -94,7 +94,7 @@ def test_string_and_typed_events_share_listeners_per_kind(monkeypatch):
 
 
 def test_custom_string_hook_can_exclude_announcement_recipients(monkeypatch):
-    hook = delivery_hooks.find_excluded_recipients
+    hook = messaging_hookspecs.find_excluded_recipients
     monkeypatch.setattr(hook, "functions", {})
     calls.answer("away", "trip", lambda subject_id, entries: entries[:1])
     assert calls("away", "trip", 1, [7, 8]) == hook("trip.away", 1, [7, 8]) == [7]

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from micro_projects.community.letters.models import Notification
+from micro_projects.community.inbox.models import Notification
 from micro_projects.demo.old_signatures import accept_code_keyword, accept_single_claim
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write

@@ -4,20 +4,20 @@ from datetime import timedelta
 
 import pytest
 
-from makers.batches import open_batch
-from makers.cycles import dates
-from makers.projects import Works
-from makers.visits import Visits
-from micro_projects.community.journal.actions import apply_transition
+from builders.batches import open_batch
+from builders.cycles import dates
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.cycles import actions, queries
-from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import MACHINE
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year.queries import find_available, load_year_totals
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
-from support.examined import findings
+from support.integrity_checks import findings
 
 pytestmark = pytest.mark.founded
 FORM = "/c/FT-LH/2026/batches/new"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from makers.proposals import Story
+from builders.proposals import Story
 from micro_projects.cycles import jobs
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock

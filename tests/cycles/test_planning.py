@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import pytest
 
-from makers.cycles import opened
+from builders.cycles import opened
 from micro_projects.cycles import actions, queries
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 

@@ -5,27 +5,27 @@ from datetime import timedelta
 
 import pytest
 
-from makers import conditions
-from makers.objecting import Objecting, latest_notice
-from makers.proposals import OTHER
-from makers.simplified import TEA, Batch
-from micro_projects.community.places import queries as places
+from builders import conditions
+from builders.objections import Objecting, latest_notice
+from builders.proposals import OTHER
+from builders.simplified import TEA, Batch
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import notice_period
-from micro_projects.cycles import pack_rules
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.cycles.pack_groups.simplified import SIMPLIFIED
 from micro_projects.cycles.presets import PRESETS, build_ruleset
-from micro_projects.deliberation.council.convening import moving, supplement
+from micro_projects.cycles.ruleset import validation
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.groups.simplified import SIMPLIFIED
+from micro_projects.deliberation.council.convening import agenda_additions, rescheduling
 from micro_projects.deliberation.council.convening.actions import due_motions
-from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.deliberation.discussion.texts.actions import amend
+from micro_projects.deliberation.discussion.amendments.actions import amend
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 from micro_projects.supervision.audits.flags.limit_rules import Part, find_split
-from micro_projects.supervision.audits.flags.shown import evaluate_flags
 from micro_projects.web.transactions import begin_write
 
 
@@ -35,7 +35,7 @@ def batch(app, clock, founded, inside):
 
 
 def lasts(notice, days):
-    return notice.ends_at == notice_period(notice.posted_at, days, places.calendar()).ends
+    return notice.ends_at == notice_period(notice.posted_at, days, place_queries.calendar()).ends
 
 
 def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
@@ -51,7 +51,7 @@ def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
 @pytest.mark.parametrize("yuan", [10_000, 2_000_000])
 def test_presets_are_valid_for_small_and_large_budgets(preset, yuan):
     ruleset = build_ruleset(preset, Money.yuan(yuan))
-    assert pack_rules.faults(ruleset) == []
+    assert validation.faults(ruleset) == []
     assert Ruleset.thawed(ruleset.frozen()) == ruleset
 
 
@@ -89,7 +89,7 @@ class TestInACommunity:
         assert "已询价。" in users.sends("officer", url, 422, **typed, price="0")
         assert proposal.state == "seconded"
         users.sends("officer", url, **typed, price="5800")
-        given = opinions.get_current_opinions(proposal)
+        given = opinion_queries.get_current_opinions(proposal)
         assert (proposal.state, given.feasible, given.price) == ("screened_in", True, Money.yuan(5_800))
         assert "简易程序" in client.get(f"/proposals/{proposal.code}").text
 
@@ -99,7 +99,7 @@ class TestInACommunity:
         batch.close_window()
         assert lasts(latest_notice(small, "D1"), 3)
         assert lasts(latest_notice(large, "D1"), 5)
-        assert opinions.get_current_opinions(large).assessed is None
+        assert opinion_queries.get_current_opinions(large).assessed is None
         assert "只看征集的日期" in client.get("/c/FT-LH/2026").text
         assert "一般程序" in client.get(f"/proposals/{large.code}").text
         assert [motion.due.code for motion in due_motions(small.place_id, batch.now)] == [small.code]
@@ -119,9 +119,9 @@ class TestInACommunity:
         with pytest.raises(Refused, match="session_before_notice"):
             council.convene(days=3)
         session = council.convene(days=5)
-        assert [paper.changed for paper in supplement.papers(session, batch.now)] == [False]
+        assert [paper.changed for paper in agenda_additions.papers(session, batch.now)] == [False]
         with pytest.raises(Refused, match="session_before_notice"), begin_write() as now:
-            moving.move(council.moderator, session, now + timedelta(days=3), "二楼", "", "提前", now)
+            rescheduling.move(council.moderator, session, now + timedelta(days=3), "二楼", "", "提前", now)
         council.open()
         council.tick()  # nobody has checked the objection box
         with pytest.raises(Refused, match="item_not_ready"):

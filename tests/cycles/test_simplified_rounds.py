@@ -5,25 +5,25 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import literal, select
 
-from makers import conditions
-from makers.objecting import Objecting, latest_notice
-from makers.projects import Works
-from makers.proposals import OTHER, TEXT
-from makers.resolving import verify_bundle
-from makers.simplified import TEA, Batch
-from makers.visits import Visits
-from micro_projects.cycles.pack import Ruleset
+from builders import conditions
+from builders.objections import Objecting, latest_notice
+from builders.projects import Works
+from builders.proposals import OTHER, TEXT
+from builders.resolving import verify_bundle
+from builders.simplified import TEA, Batch
+from builders.visitors import Visits
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.queries import phases
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.convening.actions import due_motions
-from micro_projects.execution.contracts import variation_actions as variations
-from micro_projects.execution.funds import queries as funds
+from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
-from micro_projects.proposals import desk_queries, due_queries, hooks
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.proposals import due_queries, hooks, task_queries
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -64,10 +64,12 @@ def test_a_mixed_batch_decides_its_small_proposals_first(batch, tmp_path):
     assert due_queries.is_counted(batch.cycle_id, True)
     assert not due_queries.is_counted(batch.cycle_id)
     batch.approve(small)
-    assert len(rounds.of_cycle(batch.cycle_id)) == 1  # only the large proposal waits for the voting phase
+    assert (
+        len(round_queries.of_cycle(batch.cycle_id)) == 1
+    )  # only the large proposal waits for the voting phase
     assert hooks.unfinished(batch.cycle_id)
     batch.go_to(phases(batch.cycle_id)["voting"].starts_at)
-    first, second = rounds.of_cycle(batch.cycle_id)
+    first, second = round_queries.of_cycle(batch.cycle_id)
     assert (first.simplified, first.budget) == (True, TEA.estimate)
     assert (second.simplified, second.budget) == (False, batch.cycle.pack.round_budget() - TEA.estimate)
     batch.carry_all()
@@ -88,12 +90,12 @@ def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
         users.takes_up(users.objects("resident20", latest_notice(small, "D3"), small.code)), "procedure"
     )
     batch.council.tick()
-    assert [(round_.state, round_.simplified) for round_ in rounds.of_cycle(batch.cycle_id)] == [
+    assert [(round_.state, round_.simplified) for round_ in round_queries.of_cycle(batch.cycle_id)] == [
         ("void", True),
         ("frozen", True),
     ]
     assert (small.state, large.state) == ("on_ballot", "advanced")
-    assert funds.balance(batch.cycle_id, "reserved") == TEA.estimate
+    assert funds_queries.balance(batch.cycle_id, "reserved") == TEA.estimate
 
 
 def test_an_objection_holds_its_proposal_but_not_the_called_session(batch):
@@ -102,7 +104,7 @@ def test_an_objection_holds_its_proposal_but_not_the_called_session(batch):
     session = council.convene(days=20)
     Objecting(batch).objects("resident20", latest_notice(seats, "D2"), seats.code)
     batch.clear_notice(tea, "D2")
-    assert rounds.of_cycle(batch.cycle_id) == []
+    assert round_queries.of_cycle(batch.cycle_id) == []
     batch.go_to(session.starts_at)
     assert (tea.state, seats.state) == ("on_ballot", "deferred")
     council.open()
@@ -115,7 +117,7 @@ def test_the_rules_can_ask_for_a_short_residents_vote(batch):
     assert due_motions(tea.place_id, batch.now) == []
     batch.clear_notice(tea, "D2")
     batch.pass_days(1)
-    (vote,) = rounds.of_cycle(batch.cycle_id)
+    (vote,) = round_queries.of_cycle(batch.cycle_id)
     assert (vote.state, vote.resolve_by, (vote.closes_at - vote.opens_at).days) == ("open", "residents", 3)
 
 
@@ -130,10 +132,10 @@ def test_a_variation_beyond_the_limit_changes_the_procedure(
     works.contracted(amount=19_000).executing()
     milestone = db.session.scalars(select(Milestone)).first()
     with begin_write() as now:
-        variations.propose_variation(
+        variation_actions.propose_variation(
             works.as_("worker1"), works.project, milestone, Money.yuan(yuan), 0, False, "加一张", now
         )
-        variations.confirm_variation(works.as_("officer"), works.project, now)
+        variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     assert works.project.simplified == simplified
     assert ("一般程序" in client.get(f"/projects/{works.code}").text) != simplified
 
@@ -148,7 +150,7 @@ def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
     batch.carry_all()
     due = {
         task.facts["title"]: task.deadline
-        for task in desk_queries.list_tasks(batch.as_("worker1"), batch.now)
+        for task in task_queries.list_tasks(batch.as_("worker1"), batch.now)
     }
     assert due[small.title] == latest_notice(small, "D2").ends_at
     assert due[large.title] > latest_notice(large, "D2").ends_at

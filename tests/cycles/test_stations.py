@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from micro_projects.cycles.station_rules import (
+from micro_projects.cycles.stage_rules import (
     AFTER,
     BEFORE,
     D1,

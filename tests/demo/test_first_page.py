@@ -3,8 +3,8 @@
 from flask import Flask
 from sqlalchemy import func, select
 
-from micro_projects.community.letters.models import Notification
-from micro_projects.community.places import queries as places
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.execution.funds.year.queries import load_year_totals
@@ -27,7 +27,7 @@ def test_the_home_page_has_money_a_notice_a_session_a_vote_and_a_proposal_form(a
             assert f'href="{path}"' in home.html
             assert visitor.get(path).path == path
     with app.app_context():
-        totals = load_year_totals(places.place("FT-LH").id, 2026)
+        totals = load_year_totals(place_queries.place("FT-LH").id, 2026)
     assert (totals.paid, totals.committed) == (Money.yuan(13_968), Money.yuan(81_872))
 
 

@@ -10,10 +10,10 @@ from flask import Flask
 from playwright.sync_api import Page, expect
 
 from micro_projects.demo import phases, positions
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.ops import doctor
-from micro_projects.supervision.evaluations import queries as evaluations
-from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.evaluations import queries as evaluation_queries
+from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.web.preview import SEEN
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -92,12 +92,15 @@ def test_a_proposal_with_only_the_required_fields_is_evaluated_after_eight_skips
 
     expect(panel.get_by_role("button", name="Skip")).to_have_count(0)
     with app.app_context():
-        project = projects.project(own_url.rpartition("/")[2])
-        evaluation = evaluations.newest(project.id)
+        project = project_queries.project(own_url.rpartition("/")[2])
+        evaluation = evaluation_queries.newest(project.id)
         assert project.state == "closed"
-        assert oversight.visits(project.id)
+        assert oversight_queries.visits(project.id)
         assert evaluation is not None
-        assert evaluations.count_by_channel(evaluation.id).get("web", 0) + (evaluation.own_answers or 0) == 1
+        assert (
+            evaluation_queries.count_by_channel(evaluation.id).get("web", 0) + (evaluation.own_answers or 0)
+            == 1
+        )
         assert [str(finding) for finding in doctor.examine(app)] == []
 
 

@@ -8,15 +8,15 @@ from dataclasses import replace
 import pytest
 from flask import Flask
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.demo import moving, positions
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.kernel.clock import SystemClock
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import doctor
-from micro_projects.voting.results import actions as results
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.results import actions as result_actions
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.web.transactions import begin_write
 
@@ -54,10 +54,13 @@ def test_demo_advances_to_repeat_vote_after_void_round(app: Flask) -> None:
         2
     ]
     with app.app_context(), begin_write() as now:
-        account = people.account("gy-moderator")
+        account = people_queries.account("gy-moderator")
         assert account is not None
-        results.void(
-            people.actor(account.person_id, now), rounds.round_or_404(code), next(iter(GROUNDS)), now
+        result_actions.void(
+            people_queries.actor(account.person_id, now),
+            round_queries.round_or_404(code),
+            next(iter(GROUNDS)),
+            now,
         )
     assert moving.begin(app, "FT-GY")
     next(thread for thread in threading.enumerate() if thread.name == "demo FT-GY").join(600)

@@ -6,7 +6,7 @@ from io import BytesIO
 from flask import Flask
 from pypdf import PdfReader
 
-from micro_projects.disclosure.sheets import queries as sheets
+from micro_projects.disclosure.printouts import queries as printout_queries
 
 NOTICE = "FT-LH-2025-D2"
 
@@ -16,7 +16,7 @@ def test_a_notice_is_reprinted_only_when_the_demo_is_served_on_another_port(app:
         return app.test_client().get(f"/notices/{NOTICE}.pdf", headers={"Accept-Language": "en"}).data
 
     with app.app_context():
-        stored = sheets.sheet(NOTICE, "a4").pdf
+        stored = printout_queries.sheet(NOTICE, "a4").pdf
     assert download() == stored
 
     app.extensions["settings"] = replace(app.extensions["settings"], base_url="http://127.0.0.1:8123")

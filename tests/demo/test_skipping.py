@@ -8,16 +8,16 @@ from datetime import datetime
 import pytest
 from flask import Flask
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.actions import hash_password
-from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo import filling, moving, positions
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Page, Visitor
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
 from micro_projects.ops import doctor
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 
@@ -92,8 +92,8 @@ def test_unusual_proposals_in_the_pool_get_a_batch_a_category_and_a_price(
     for pool_code, assessment in expected.items():
         code = visitor.get(f"/proposals/{pool_code}").path.rpartition("/")[2]
         with app.app_context():
-            proposal = proposals.by_code(code)
-            assert (proposal.kind, opinions.price(proposal.id)) == assessment
+            proposal = proposal_queries.by_code(code)
+            assert (proposal.kind, opinion_queries.price(proposal.id)) == assessment
 
 
 def test_a_session_that_the_visitor_left_in_a_roll_call_is_finished(
@@ -106,7 +106,9 @@ def test_a_session_that_the_visitor_left_in_a_roll_call_is_finished(
 
     assert "梅林社区进入了下一阶段" in skip("FT-ML").text
     with app.app_context():
-        assert {proposals.by_code(f"FT-ML-2026-00{number}").state for number in range(1, 5)} == {"advanced"}
+        assert {proposal_queries.by_code(f"FT-ML-2026-00{number}").state for number in range(1, 5)} == {
+            "advanced"
+        }
 
 
 def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_stop_the_project(
@@ -118,7 +120,9 @@ def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_sto
     skip("FT-GY")
     skip("FT-GY")
     with app.app_context():
-        code = proposals.of_cycle(proposals.cycle_of(proposals.by_code(code)).id, ["approved"])[0].code
+        code = proposal_queries.of_cycle(
+            proposal_queries.cycle_of(proposal_queries.by_code(code)).id, ["approved"]
+        )[0].code
     visitor.submit(f"/projects/{code}/supervise", "/supervise", declared="y")
     skip("FT-GY")
     assert get_stand(app, "FT-GY").station == "building"
@@ -127,7 +131,7 @@ def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_sto
 
     assert "演示系统自动答复" in visitor.get(finding.path).text
     with app.app_context():
-        assert projects.project(code).state == "evaluating"
+        assert project_queries.project(code).state == "evaluating"
         assert [str(problem) for problem in doctor.examine(app)] == []
 
 
@@ -135,7 +139,7 @@ def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_sto
 def test_a_failed_skip_says_why_blocks_no_other_community_and_can_be_resumed(app: Flask, skip: Skip) -> None:
     def set_password(password: str) -> None:
         with app.app_context(), begin_write():
-            account = people.account("ml-moderator")
+            account = people_queries.account("ml-moderator")
             assert account is not None
             account.password_hash = hash_password(password)
 

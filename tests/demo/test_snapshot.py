@@ -17,7 +17,7 @@ from micro_projects.compat.legacy import demo_stations
 from micro_projects.demo import batches, carrying_out, filling, guide, phases, positions
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN
 from micro_projects.demo.stage import Stage
-from micro_projects.disclosure.periods import uptime_actions
+from micro_projects.disclosure.extensions import uptime_actions
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR

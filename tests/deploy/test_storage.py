@@ -15,11 +15,11 @@ import pytest
 from click.testing import CliRunner
 from flask import Flask
 
+from builders.pictures import PDF, picture
 from config import Settings
-from makers.pictures import PDF, picture
 from micro_projects.cli.main import cli, register_commands
-from micro_projects.community.files import actions, checks, queries, stores
-from micro_projects.community.files import storage as stored
+from micro_projects.community.files import actions, integrity, queries, storage_backends
+from micro_projects.community.files import storage as file_storage
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
@@ -68,12 +68,12 @@ def test_bucket_uploads_are_served_and_cleaned_up(
     assert queries.left_over(time.time() - 3600) == []
     assert queries.left_over(time.time() + 3600) == [shown_only.token]
     actions.discard(shown_only)
-    assert set(stored.tokens()) == {photo.token, document.token}
-    assert list(checks.check_files_exist()) == []
+    assert set(file_storage.tokens()) == {photo.token, document.token}
+    assert list(integrity.check_files_exist()) == []
 
-    stored.discard(photo.token)
+    file_storage.discard(photo.token)
     assert client.get(f"/files/{photo.token}/480").status_code == 404
-    assert [finding.check for finding in checks.check_files_exist()] == ["files"]
+    assert [finding.check for finding in integrity.check_files_exist()] == ["files"]
 
 
 @pytest.mark.logs_errors
@@ -95,9 +95,9 @@ def test_bucket_files_are_backed_up_and_copied_to_folder_and_back(
     inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
 ) -> None:
     photo = keep(picture())
-    small = stored.read(photo.token, "480")
+    small = file_storage.read(photo.token, "480")
     backup.back_up(inside, tmp_path / "copy")
-    assert stores.Folder(tmp_path / "copy" / "files").read(photo.token, "480") == small
+    assert storage_backends.Folder(tmp_path / "copy" / "files").read(photo.token, "480") == small
 
     db.session.remove()
     run = partial(CliRunner().invoke, register_commands(), env=environment)
@@ -119,13 +119,13 @@ def test_restore_repairs_damaged_file_and_reports_damaged_backup_copy(
 ) -> None:
     here, there = keep(PDF).token, keep(PDF).token
     backup.back_up(inside, tmp_path / "copy")
-    stored.write(here, {"document": b"damaged"})
-    (stores.Folder(tmp_path / "copy" / "files").place(there) / "document").write_bytes(b"damaged")
+    file_storage.write(here, {"document": b"damaged"})
+    (storage_backends.Folder(tmp_path / "copy" / "files").place(there) / "document").write_bytes(b"damaged")
     empty = environment | {"MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{tmp_path}/empty.sqlite3"}
     done = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=empty)
     assert done.exit_code == 0, done.output
     assert (here in done.stderr, there in done.stderr) == (False, True)
-    assert [stored.read(token, "document") for token in (here, there)] == [PDF, PDF]
+    assert [file_storage.read(token, "document") for token in (here, there)] == [PDF, PDF]
 
 
 @pytest.mark.parametrize(
@@ -150,7 +150,7 @@ def test_invalid_storage_setting_stops_startup(
 
 def test_foreign_bucket_objects_are_ignored(storage: Storage, settings: Settings) -> None:
     storage.client().put_object(NAME, "README", BytesIO(b"ours"), 4)
-    assert "README" not in set(stores.open_store(f"s3://{NAME}", settings).tokens())
+    assert "README" not in set(storage_backends.open_store(f"s3://{NAME}", settings).tokens())
 
 
 def test_copy_without_bucket_settings_gives_one_line_error(environment, tmp_path: Path) -> None:

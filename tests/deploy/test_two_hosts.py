@@ -23,16 +23,16 @@ import pytest
 from flask import Flask
 from sqlalchemy import inspect, select
 
-from makers.pictures import picture
-from makers.troubles import DUTIES
-from micro_projects.community.places import queries as places
+from builders.pictures import picture
+from builders.problem_reports import DUTIES
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.founding import again
 from micro_projects.demo.visitor import Stuck, Visitor
-from micro_projects.disclosure.checks import log_findings
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.integrity import log_findings
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.neighbourhood.lists import actions as lists
+from micro_projects.neighbourhood.duty_lists import actions as duty_list_actions
 from micro_projects.neighbourhood.service_requests.models import ServiceRequestEvent
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
@@ -230,9 +230,11 @@ def _kill_upgrade_and_stop_hosts(first: Host, other: Host, later: Path, go_on: C
 def _disclosed_and_signed() -> None:
     """The machine that is left signs what is disclosed."""
     with begin_write() as now:
-        lists.publish(again().actor("officer", now), places.place("FT"), "duties", DUTIES, now)
+        duty_list_actions.publish(
+            again().actor("officer", now), place_queries.place("FT"), "duties", DUTIES, now
+        )
     until = time.monotonic() + TIMEOUT
-    while (head := log_queries.head()) is not None and head.signed < head.size:
+    while (head := signing_queries.head()) is not None and head.signed < head.size:
         assert time.monotonic() < until, "nobody signs"
         db.session.rollback()
         time.sleep(0.05)

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from makers.council import Council, FakeAgendaSource
-from makers.projects import Works
-from micro_projects.community.journal import actions as journal
+from builders.council import Council, FakeAgendaSource
+from builders.projects import Works
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.subject import Subject
@@ -55,7 +55,7 @@ def council(
     """The council, and one proposal that waits for its motion."""
     place = founded.place()
     with begin_write():
-        subject = journal.new_subject("proposal", "X-1", place.id, place.path)
+        subject = audit_trail.new_subject("proposal", "X-1", place.id, place.path)
     waiting = FakeAgendaSource(Subject("proposal", subject.id)).answer("proposal.advance", monkeypatch)
     return Council(inside, clock, founded), waiting
 

@@ -27,7 +27,7 @@ from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from micro_projects.web.transactions import begin_write
 from support import ballot
-from support.crowd import reset_session, run_concurrently
+from support.concurrency import reset_session, run_concurrently
 from support.databases import Databases
 
 pytestmark = pytest.mark.each_database

@@ -14,7 +14,7 @@ from sqlalchemy import event, func, select
 
 from config import Settings
 from micro_projects.app import create_app
-from micro_projects.community.journal.models import AuditEntry, DueWork
+from micro_projects.community.audit_trail.models import AuditEntry, DueWork
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -25,7 +25,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.transactions import begin_write
 from support import ballot
-from support.crowd import reset_session, run_in_processes
+from support.concurrency import reset_session, run_in_processes
 from support.databases import Databases
 
 pytestmark = pytest.mark.each_database

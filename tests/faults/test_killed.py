@@ -18,8 +18,8 @@ from sqlalchemy import NullPool, func, select, text
 
 from config import from_environment
 from micro_projects.app import create_app
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.db.engine import create_engine
 from micro_projects.demo.visitor import Visitor
@@ -238,6 +238,6 @@ def _assert_all_ballots_counted(app: Flask, clock: ManualClock, voters: list[Vot
 
 
 def _get_person_id(voter: Voter) -> int:
-    account = people.account(voter.login)
+    account = people_queries.account(voter.login)
     assert account is not None
     return account.person_id

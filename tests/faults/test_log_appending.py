@@ -15,12 +15,12 @@ import pytest
 from flask import Flask
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.disclosure import checks
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.disclosure import integrity
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.disclosure.signing import checks as log_checks
-from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import integrity as signing_integrity
+from micro_projects.disclosure.signing import keys as signing_keys
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.disclosure.signing.models import LogAlarm, LogCheckpoint
 from micro_projects.extensions import db
 from support import appending
@@ -99,7 +99,7 @@ def test_log_has_no_gaps_or_forks_when_writers_and_signer_are_killed(
         for _ in range(PROCESSES):
             running.append()
         for mark in sorted(chance.sample(range(before + 100, TARGET - 500), KILLS)):
-            while size() < mark or log_queries.signed_size(1) <= before:
+            while size() < mark or signing_queries.signed_size(1) <= before:
                 assert time.monotonic() < until, (home / "faults.log").read_text()[-2000:]
                 time.sleep(0.02)
             running.kill(chance)
@@ -107,7 +107,7 @@ def test_log_has_no_gaps_or_forks_when_writers_and_signer_are_killed(
             assert process.wait(max(1, until - time.monotonic())) == 0, (home / "faults.log").read_text()[
                 -2000:
             ]
-        while log_queries.signed_size(1) < size():
+        while signing_queries.signed_size(1) < size():
             assert time.monotonic() < until, (home / "faults.log").read_text()[-2000:]
             assert running.signer.poll() is None
             time.sleep(0.05)
@@ -137,7 +137,12 @@ def _assert_log_not_forked(home: Path) -> None:
     heads = list(db.session.scalars(select(LogCheckpoint).order_by(LogCheckpoint.size)))
     assert len(heads) > 2, "signed before, while they died, and after"
     assert heads[-1].size == size()
-    assert log_keys.read_checkpoint(home / "keys", "QH") == heads[-1].note
+    assert signing_keys.read_checkpoint(home / "keys", "QH") == heads[-1].note
     assert db.session.scalars(select(LogAlarm)).all() == []
-    for check in (checks.log_findings, log_checks.heads, log_checks.signer, log_checks.succession):
+    for check in (
+        integrity.log_findings,
+        signing_integrity.heads,
+        signing_integrity.signer,
+        signing_integrity.succession,
+    ):
         assert [found.what for found in check()] == []

@@ -12,7 +12,7 @@ from flask import Flask
 from sqlalchemy import func, make_url, select, text
 from sqlalchemy.exc import DBAPIError, OperationalError
 
-from makers.cycles import opened
+from builders.cycles import opened
 from micro_projects.db import bulk, postgresql
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogNode
@@ -21,9 +21,9 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
 from micro_projects.web.transactions import begin_write
 from support import founded, postgres
-from support.cable import DroppingProxy
 from support.client import Client
 from support.databases import Databases
+from support.dropping_proxy import DroppingProxy
 
 pytestmark = pytest.mark.postgres
 NEW = "/c/FT-LH/2026/proposals/new"

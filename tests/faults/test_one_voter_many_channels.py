@@ -15,7 +15,7 @@ from micro_projects.kernel import base32, sealing
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
-from micro_projects.voting.codes import checks as code_checks
+from micro_projects.voting.codes import integrity as code_integrity
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, VotingCode
@@ -25,7 +25,7 @@ from micro_projects.voting.rounds import actions, casting, queries, record_conte
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.web.group_commit import write_in_group
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_in_processes
+from support.concurrency import run_in_processes
 from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -115,7 +115,7 @@ def test_concurrent_web_letter_and_booth_votes_count_as_one_ballot(voting: Votin
     assert (figures.letters_used, figures.checkins_used) == (1, 1)
     voting.cast_many([[voter.projects[0]]] * 16, first=2)
     assert voting.close().ballots == 17
-    assert not list(code_checks.marks())
+    assert not list(code_integrity.marks())
 
 
 def test_paper_ballot_overrides_concurrent_electronic_ballots(voting: VotingScenario) -> None:
@@ -126,4 +126,4 @@ def test_paper_ballot_overrides_concurrent_electronic_ballots(voting: VotingScen
     assert answers["paper_is_in"] >= PROCESSES * THREADS // 5 - 1  # of all hand-ins one was taken
     assert queries.turnout(voting.round.id) == {"paper": 1}
     assert not queries.sealed(voting.round.id)
-    assert not list(code_checks.marks())
+    assert not list(code_integrity.marks())

@@ -19,22 +19,22 @@ from click.testing import CliRunner, Result
 from flask import Flask
 from sqlalchemy import delete, inspect, select
 
+from builders.bank import Bank
+from builders.pictures import PDF
+from builders.proposals import Story
 from config import Settings
-from makers.bank import Bank
-from makers.pictures import PDF
-from makers.proposals import Story
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli, with_app_context
-from micro_projects.community.files import actions as files
-from micro_projects.community.files import copying, storage, stores
-from micro_projects.community.letters.models import Notification
-from micro_projects.community.people import actions as people
-from micro_projects.community.people.sealed_queries import vault
+from micro_projects.community.files import actions as file_actions
+from micro_projects.community.files import storage, storage_backends, storage_copy
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.encrypted_field_queries import vault
 from micro_projects.community.people.sign_in import sessions
 from micro_projects.community.people.vault import Vault
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db import sqlite
-from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log import writer
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -130,7 +130,7 @@ def test_storage_copy_skips_upload_deleted_concurrently(copy, inside, tmp_path):
     going = storage.folder(storage.new_token())
     going.mkdir(parents=True)
     (going / "document").symlink_to("listed, and gone when it is read")
-    assert copying.copy(storage.store(), stores.Folder(tmp_path / "other")).files == 1
+    assert storage_copy.copy(storage.store(), storage_backends.Folder(tmp_path / "other")).files == 1
     assert [path.read_bytes() for path in (tmp_path / "other").rglob("document")] == [b"%PDF"]
 
 
@@ -168,10 +168,10 @@ def test_restore_can_be_retried_after_file_write_failure(copy, emptied, tmp_path
 
 def disclose(app: Flask) -> int:
     """One more entry; whether the signer signed it."""
-    place = places.place("QH")
+    place = place_queries.place("QH")
     with begin_write() as now:
         facts = {"cycle": "FT-LH-2026", "year": 2026}
-        disclosing.disclose(
+        writer.disclose(
             "cycle.ended", build_message("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
     return sign_due(app)
@@ -199,8 +199,8 @@ def test_restore_command_succeeds_and_prints_new_log_code(
 def test_post_backup_session_is_invalid_when_person_id_is_reused(copy, founded, emptied):
     def newcomer(name: str, login: str) -> tuple[int, int]:
         with begin_write() as now:
-            by, place = founded.actor("admin", now), places.place("FT-LH")
-            account = people.open_account(by, place, name, login, "hash", now, in_full=True)
+            by, place = founded.actor("admin", now), place_queries.place("FT-LH")
+            account = people_actions.open_account(by, place, name, login, "hash", now, in_full=True)
         return account.person_id, account.epoch
 
     number, epoch = newcomer("张三", "first")
@@ -272,7 +272,7 @@ def test_failed_key_write_leaves_no_empty_key_file(tmp_path):
 def test_doctor_reports_crashed_check_alongside_other_findings(copy, inside, founded):
     with begin_write() as now:
         for name in ("张三", "张四"):  # doctor opens the names of those who share a telephone
-            people.add_person(founded.actor("admin", now), name, now, phone="13900000001")
+            people_actions.add_person(founded.actor("admin", now), name, now, phone="13900000001")
     inside.extensions["vault"] = Vault(bytes(32))
     assert {"keys", "unchecked"} <= {finding.check for finding in doctor.examine(inside)}
 
@@ -292,10 +292,12 @@ def test_restoring_older_schema_rebuilds_derived_data(inside, settings, founded,
 @pytest.fixture
 def named(inside: Flask, founded) -> list[str]:
     """The tokens of two documents that the database names."""
-    place, every = founded.place(), [files.prepare(BytesIO(PDF)) for _ in range(2)]
+    place, every = founded.place(), [file_actions.prepare(BytesIO(PDF)) for _ in range(2)]
     for ready in every:
-        with files.discard_on_failure(ready), begin_write() as now:
-            files.attach_file(founded.actor("worker1", now), ready, None, place.id, place.path, "同意书", now)
+        with file_actions.discard_on_failure(ready), begin_write() as now:
+            file_actions.attach_file(
+                founded.actor("worker1", now), ready, None, place.id, place.path, "同意书", now
+            )
     return [ready.token for ready in every]
 
 

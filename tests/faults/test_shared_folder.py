@@ -12,8 +12,8 @@ import pytest
 from click.testing import CliRunner
 from flask import Flask
 
+from builders.projects import Works
 from config import Settings
-from makers.projects import Works
 from micro_projects.cli.main import cli
 from micro_projects.execution.procurement import actions, opening_actions
 from micro_projects.execution.project import queries

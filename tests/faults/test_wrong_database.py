@@ -20,13 +20,13 @@ from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.community.files import jobs as file_jobs
 from micro_projects.community.files import storage
-from micro_projects.community.places import queries as places
-from micro_projects.deliberation.council.secret_votes import keys as secret_keys
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.council.secret_votes import keys as secret_vote_keys
 from micro_projects.demo.founding import found
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.procurement import keys as quotation_keys
+from micro_projects.execution.procurement import sealing as procurement_sealing
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup, startup
@@ -48,7 +48,7 @@ def store_old_file() -> Path:
 @pytest.fixture
 def held(inside: Flask) -> list[Path]:
     """An old stored file, a key of quotations and one of a secret vote."""
-    keys = [pairs.path(pairs.make()) for pairs in (quotation_keys.pairs(), secret_keys.pairs())]
+    keys = [pairs.path(pairs.make()) for pairs in (procurement_sealing.pairs(), secret_vote_keys.pairs())]
     return [store_old_file(), *keys]
 
 
@@ -65,7 +65,7 @@ def running_app(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
 
 def sign_new_log_entry(app: Flask) -> None:
     with app.app_context(), begin_write() as now:
-        place, facts = places.place("QH"), {"cycle": "FT-LH-2026", "year": 2026}
+        place, facts = place_queries.place("QH"), {"cycle": "FT-LH-2026", "year": 2026}
         disclose(
             "cycle.ended", build_message("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
@@ -134,7 +134,7 @@ def test_trial_restore_without_signer_state_keeps_production_files(inside, setti
 
 
 def test_concurrent_signing_does_not_make_database_look_outdated(inside, settings):
-    places.place("QH")  # the clock has begun to read
+    place_queries.place("QH")  # the clock has begun to read
     with ThreadPoolExecutor() as other:
         other.submit(sign_new_log_entry, inside).result()
     assert succession.is_own(settings)

@@ -15,7 +15,7 @@ Get = Callable[[str], bytes | None]
 KEYS = {"content", "issued_at", "kind", "place", "reason_code", "subject", "supersedes", "v"}
 
 
-class VerificationError(Exception):  # noqa: N818 - read as a word
+class VerificationError(Exception):
     """What does not hold."""
 
 

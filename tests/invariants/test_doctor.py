@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import doctor
 from support.ballot import stamp_newest_migration
-from support.work import line_budget
+from support.work_counter import line_budget
 
 pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.database_specific]
 
@@ -134,7 +134,7 @@ def group_by_invariant(findings: Iterable[Finding]) -> dict[str, list[str]]:
 def run_data_checks() -> dict[str, list[str]]:
     """doctor's checks of the data alone: comparing the tables with the models first takes longer than all of them."""
     return group_by_invariant(
-        found for module in registry.modules("checks") for check in module.CHECKS for found in check()
+        found for module in registry.modules("integrity") for check in module.CHECKS for found in check()
     )
 
 

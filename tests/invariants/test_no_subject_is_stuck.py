@@ -367,7 +367,16 @@ def test_each_transition_is_referenced_in_source() -> None:
         path.read_text()
         for path in sorted((ROOT / "micro_projects").rglob("*.py"))
         if path.stem
-        not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
+        not in (
+            "machine",
+            "state_machine",
+            "rules",
+            "status_labels",
+            "timeline",
+            "objection_rules",
+            "integrity",
+            "access",
+        )
     )
     steps = {(kind, step.act) for kind, machine in MACHINES_BY_KIND.items() for step in machine.steps}
     assert sorted((kind, act) for kind, act in steps if f'"{act}"' not in code) == []

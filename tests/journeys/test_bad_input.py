@@ -8,7 +8,7 @@ import pytest
 from flask import Flask
 from sqlalchemy import text
 
-from micro_projects.demo import proposing as script
+from micro_projects.demo import proposing as demo_proposing
 from micro_projects.demo.ideas import LAST_YEAR
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
@@ -168,7 +168,7 @@ def test_other_users_cannot_view_or_change_draft(stage: Stage, app: Flask, other
 
 @pytest.mark.parametrize("other", ["worker9", "moderator9", "neighbour01"])
 def test_users_from_other_community_cannot_make_changes(stage: Stage, app: Flask, other: str) -> None:
-    code = script.propose(stage, proposing.BASE, "resident01", IDEA)
+    code = demo_proposing.propose(stage, proposing.BASE, "resident01", IDEA)
     before = {
         table: count(app, table) for table in ("second", "roll_entry", "posting_report", "council_session")
     }

@@ -2,7 +2,7 @@
 
 In it: a recusal that the program found, a quorum lost in the middle of a vote and found again, an amendment, a secret
 vote, a tie. What only a browser does (wall, phones, a broken line) is in browser/test_session.py; every kind of event
-with its sentence in council/test_minutes_prose.py.
+with its sentence in council/minutes/test_prose.py.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from datetime import timedelta
 import pytest
 from flask import Flask
 
-from makers import conditions
-from makers.proposals import TEXT, Story
+from builders import conditions
+from builders.proposals import TEXT, Story
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.demo import debating, meeting
@@ -23,7 +23,7 @@ from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.transactions import begin_write
-from support import boards, examined
+from support import boards, integrity_checks
 
 pytestmark = pytest.mark.founded
 
@@ -54,7 +54,7 @@ def test_full_council_session_produces_expected_minutes(stage: Stage, app: Flask
     meeting.sign(stage, code, "352614")
     with app.app_context():
         assert read_minutes(code) == EXPECTED_MINUTES
-        assert examined.findings() == []
+        assert integrity_checks.findings() == []
 
 
 def read_minutes(code: str) -> str:

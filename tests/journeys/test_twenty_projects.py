@@ -21,9 +21,9 @@ from micro_projects.ops import doctor
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from support import twenty
+from support import project_scenarios
 from support.databases import Databases
-from support.twenty import ExpectedAmounts, Scenario
+from support.project_scenarios import ExpectedAmounts, Scenario
 
 pytestmark = [pytest.mark.slow, pytest.mark.postgres, pytest.mark.xdist_group("twenty")]
 MONEY = f"/c/{COMMUNITY}/2026/money"
@@ -91,13 +91,13 @@ OUT = {
 @pytest.fixture
 def database_url(databases: Databases, run_folder: Path, home: Path) -> str:
     """Twenty lives were played in it."""
-    return twenty.url(databases, SCENARIOS, run_folder, home)
+    return project_scenarios.url(databases, SCENARIOS, run_folder, home)
 
 
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
     """A year after most of them ended."""
-    return ManualClock(twenty.ended_at(run_folder))
+    return ManualClock(project_scenarios.ended_at(run_folder))
 
 
 def yuan(amount: int) -> str:

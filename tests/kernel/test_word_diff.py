@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from micro_projects.kernel.word_diff import changes, words
-from support.work import line_budget
+from support.work_counter import line_budget
 
 
 @pytest.mark.parametrize(

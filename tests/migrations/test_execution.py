@@ -126,12 +126,12 @@ def test_projects_from_schema_0004_are_readable_after_upgrade(inside: Any) -> No
 
 def check_work_and_payments() -> None:
     from micro_projects.execution.funds.statement import closing_queries
-    from micro_projects.execution.milestones import queries as evidence_queries
+    from micro_projects.execution.milestones import queries as milestone_queries
     from micro_projects.execution.milestones.models import Milestone
     from micro_projects.execution.payments.models import PaymentRequest
     from micro_projects.execution.project import queries
 
-    [evidence] = evidence_queries.history(1)
+    [evidence] = milestone_queries.history(1)
     assert [attachment.file.id for attachment in evidence.files] == [1]
     contract, milestone = queries.contract(CLOSED), db.session.get_one(Milestone, 1)
     assert contract is not None
@@ -145,7 +145,6 @@ def check_work_and_payments() -> None:
 
 def check_quotations() -> None:
     """Opened ones stay; one that waits is sealed, and only the invitation's key reads it."""
-    from micro_projects.execution.procurement import keys as procurement_keys
     from micro_projects.execution.procurement import queries as procurement_queries
     from micro_projects.execution.procurement import sealing as procurement_sealing
     from micro_projects.execution.procurement.models import Procurement, Quotation
@@ -153,7 +152,7 @@ def check_quotations() -> None:
     opened = db.session.get_one(Quotation, 1)
     assert (opened.amount and opened.amount.fen, opened.days) == (500, None)
     [(waits, _)] = procurement_queries.sealed(2)
-    key = procurement_keys.pairs().private(db.session.get_one(Procurement, 2).public_key)
+    key = procurement_sealing.pairs().private(db.session.get_one(Procurement, 2).public_key)
     assert waits.amount is None
     assert key is not None
     quoted = procurement_sealing.unseal(key, waits.sealed or b"", waits.receipt)
@@ -179,7 +178,7 @@ def check_acceptances() -> None:
 
 def check_evaluations() -> None:
     """Nobody's name stands beside an answer any more; who has answered, and everybody else, is still known."""
-    from micro_projects.supervision.evaluations import checks, queries
+    from micro_projects.supervision.evaluations import integrity, queries
 
     assert {column["name"] for column in sa.inspect(db.engine).get_columns("evaluation_answer")} == {
         "id",
@@ -200,4 +199,4 @@ def check_evaluations() -> None:
     ) == (4, 2, 2, 9, True)
     assert queries.has_answered(2, 3)
     assert {line.person_id for line in queries.list_pending_invitees(2)} == {1, 2, 4}
-    assert list(checks.answers()) == []
+    assert list(integrity.answers()) == []

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 from prometheus_client.parser import text_string_to_metric_families
 
-from makers.cycles import opened
+from builders.cycles import opened
 from micro_projects.cli.main import cli
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.monitoring.logs import JsonFormatter, TextFormatter

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.matters import ServiceRequestScenario
+from builders.service_requests import ServiceRequestScenario
 from micro_projects.kernel.clock import ManualClock
 from support import year
 

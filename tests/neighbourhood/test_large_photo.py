@@ -8,7 +8,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from makers.matters import ServiceRequestScenario
+from builders.service_requests import ServiceRequestScenario
 from micro_projects.community.files.rules import MOST_BYTES
 from micro_projects.demo.visitor import Visitor
 from support.proxy import Proxy, environment, proxied

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from playwright.sync_api import Page
 
-from makers.matters import ServiceRequestScenario
-from makers.pictures import picture
+from builders.pictures import picture
+from builders.service_requests import ServiceRequestScenario
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import queries
 from support import axe

@@ -8,15 +8,15 @@ from io import BytesIO
 
 import pytest
 
-from makers.counter import add_resident
-from makers.matters import ServiceRequestScenario
-from makers.pictures import picture
-from makers.visits import Visits
+from builders.counter import add_resident
+from builders.pictures import picture
+from builders.service_requests import ServiceRequestScenario
+from builders.visitors import Visits
 from micro_projects.community.people.queries import entry_of
 from micro_projects.demo import neighbours
 from micro_projects.demo.filling import browser
 from micro_projects.demo.stage import Stage
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
@@ -144,7 +144,7 @@ def test_service_request_appears_in_relevant_task_lists_and_listings(
         assert (f"/matters/{service_request.code}" in page) == bool(task_text)
     assert "座椅松了" in text(client.get("/matters/mine"))
     in_use.answer(service_request, "contractor1")
-    contractor = projects.contractor_of(in_use.as_("contractor1").id)
+    contractor = project_queries.contractor_of(in_use.as_("contractor1").id)
     assert contractor is not None
     assert "按时修好1件" in text(client.get(f"/contractors/{contractor.credit_code}"))
     assert "解决了吗" in text(client.get("/desk"))
@@ -214,7 +214,7 @@ def test_service_request_pages_stay_within_query_budget(in_use: ServiceRequestSc
     service_request = in_use.report()
     for n in range(6):
         in_use.report("other", f"第{n}件", who=f"resident{10 + n}")
-    contractor = projects.contractor_of(in_use.as_("contractor1").id)
+    contractor = project_queries.contractor_of(in_use.as_("contractor1").id)
     addresses = (
         f"/contractors/{contractor.credit_code if contractor else ''}",
         f"/matters/{service_request.code}",
@@ -246,9 +246,9 @@ def test_demo_script_creates_solved_and_open_service_requests(in_use: ServiceReq
 def test_worker_can_report_for_resident_from_assisted_service_page(
     in_use: ServiceRequestScenario, client
 ) -> None:
-    from micro_projects.community.people import queries as people
+    from micro_projects.community.people import queries as people_queries
 
-    entry = people.roll(in_use.founded.community)[45]
+    entry = people_queries.roll(in_use.founded.community)[45]
     page = text(signed_in(client, "worker1").get(f"/c/FT-LH/counter/{entry.code}"))
     links = [link.replace("&amp;", "&") for link in re.findall(r'href="([^"]+)"', page)]
     link = next(link for link in links if link.startswith("/matters/new"))
@@ -312,10 +312,10 @@ def test_request_reported_by_contractor_cannot_be_passed_to_it(in_use: ServiceRe
 def test_assisted_service_takes_replies_and_shows_complaint_only_to_its_recorder(
     in_use: ServiceRequestScenario,
 ) -> None:
-    from makers.visits import Visits
-    from micro_projects.community.people import queries as people
+    from builders.visitors import Visits
+    from micro_projects.community.people import queries as people_queries
 
-    entry = people.roll(in_use.founded.community)[45]
+    entry = people_queries.roll(in_use.founded.community)[45]
     visits, counter = Visits(in_use.app, in_use.clock), f"/c/FT-LH/counter/{entry.code}"
     money = in_use.report("honesty", "账目不对", who="worker1", resident=entry).code
     service_request = in_use.answer(

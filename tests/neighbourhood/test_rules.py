@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from micro_projects.neighbourhood.lists.rules import find_best_match
+from micro_projects.neighbourhood.duty_lists.rules import find_best_match
 from micro_projects.neighbourhood.service_requests import rules
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.proposals import Story
+from builders.proposals import Story
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -6,13 +6,13 @@ from datetime import date, timedelta
 import pytest
 from sqlalchemy import select
 
-from makers.cycles import opened
-from micro_projects.community.letters.models import Notification
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.deliberation.council.convening import actions as convening
-from micro_projects.deliberation.council.convening import moving
+from builders.cycles import opened
+from micro_projects.community.inbox.models import Notification
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.council.convening import rescheduling
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -22,8 +22,8 @@ from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
-from support.desks import find_task_lines
 from support.founded import PASSWORD
+from support.task_lists import find_task_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
@@ -98,7 +98,7 @@ def test_no_session_task_after_council_declines_district_review(story):
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     with begin_write() as now:
-        cycle_hooks.apply_motion_decision(
+        cycle_hookspecs.apply_motion_decision(
             "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
         )
     assert find_task_lines(story.as_("moderator"), story.now, "请通知开会") == []
@@ -107,7 +107,7 @@ def test_no_session_task_after_council_declines_district_review(story):
 def test_agenda_supplement_form_shows_district_review_deadline(story, client):
     proposal, chair = story.selected(), story.as_("moderator")
     with begin_write() as now:
-        session = convening.convene(
+        session = convening_actions.convene(
             chair, story.founded.place(), now + timedelta(days=9), "二楼", now, topics=["楼道"]
         )
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -122,11 +122,13 @@ def test_session_after_review_deadline_creates_rescheduling_task(story):
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     until = decision_actions.get_referral_deadline(proposal)
     with begin_write() as now:
-        session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
+        session = convening_actions.convene(
+            chair, story.founded.place(), until + timedelta(hours=19), "二楼", now
+        )
     assert [task["deadline"] for task in find_task_lines(chair, story.now, "请改期")] == [until - AHEAD]
     assert find_task_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
     with begin_write() as now:
-        moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
+        rescheduling.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
     assert find_task_lines(chair, story.now, "请改期") == []
 
 
@@ -134,7 +136,7 @@ def test_session_after_review_deadline_creates_rescheduling_task(story):
 def test_author_is_notified_when_deferred_proposal_can_be_carried_over(story, client, lapsed):
     proposal, author = story.deliberating(), story.as_("resident01")
     with begin_write() as now:
-        cycle_hooks.apply_motion_decision(
+        cycle_hookspecs.apply_motion_decision(
             "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
         )
         if lapsed:
@@ -149,7 +151,7 @@ def test_author_is_notified_when_deferred_proposal_can_be_carried_over(story, cl
     sign_in(client, "resident01")
     assert "可以连同附议带到2027年第1批" in client.get("/letters").text
     with begin_write() as now:
-        actions.carry(author, proposal, cycles.by_id(following), now)
+        actions.carry(author, proposal, cycle_queries.by_id(following), now)
     story.pass_days(30)
     assert notified_person_ids(notifications.TO_CARRY) == [author.id]
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text
@@ -158,10 +160,10 @@ def test_author_is_notified_when_deferred_proposal_can_be_carried_over(story, cl
 def test_carry_over_reminder_is_sent_twice_and_offer_ends_with_window(story, client):
     proposal = story.deliberating()
     with begin_write() as now:
-        cycle_hooks.apply_motion_decision(
+        cycle_hookspecs.apply_motion_decision(
             "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
         )
-    until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
+    until = cycle_queries.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
     story.pass_days((until - story.now).days + 1)
     assert notified_person_ids(notifications.TO_CARRY) == [proposal.author_id] * 2
     with begin_write() as now:

@@ -6,8 +6,8 @@ from io import BytesIO
 
 import pytest
 
-from makers.pictures import PDF
-from makers.proposals import Story
+from builders.pictures import PDF
+from builders.proposals import Story
 from micro_projects.web.formatting import ZONE
 from support.client import Client
 from support.people import People

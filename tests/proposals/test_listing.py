@@ -3,11 +3,11 @@
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, latest_notice
-from makers.troubles import Neighbourhood
+from builders.objections import Objecting, latest_notice
+from builders.problem_reports import Neighbourhood
 from micro_projects.compat.legacy import proposals
 from micro_projects.extensions import db
-from micro_projects.proposals import checks
+from micro_projects.proposals import integrity
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.web.transactions import begin_write
 
@@ -28,7 +28,7 @@ def test_listing_and_counts_track_state_of_submitted_proposals(story):
     assert listed_codes(story) == [first, second]
     assert listed_codes(story, limit=1) == [first]
     assert listed_codes(story, after=1) == listed_codes(story, ["submitted"]) == [second]
-    assert list(checks.listed()) == []
+    assert list(integrity.listed()) == []
 
 
 @pytest.mark.parametrize(
@@ -43,7 +43,7 @@ def test_doctor_reports_tampered_proposal_listing(story, forged):
     story.submitted()
     with begin_write():
         db.session.execute(sa.text(forged))
-    assert [finding.check for finding in checks.listed()] == [checks.LISTED]
+    assert [finding.check for finding in integrity.listed()] == [integrity.LISTED]
 
 
 def test_cancelled_urgent_order_is_listed_as_neither_received_nor_withdrawn(inside, clock, founded):

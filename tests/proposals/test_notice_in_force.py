@@ -8,23 +8,23 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, latest_notice
-from micro_projects.community.journal import actions as journal
+from builders.objections import Objecting, latest_notice
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.db.triggers import TRIGGERS
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.facts.own_parts import whole_facts
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.disclosing import current_log
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.facts.redactable_parts import whole_facts
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices import showing
-from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.redactions import actions as redactions
-from micro_projects.disclosure.signing import actions as log_actions
-from micro_projects.disclosure.signing import queries as heads
+from micro_projects.disclosure.log.writer import current_log
+from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.redactions import actions as redaction_actions
+from micro_projects.disclosure.signing import actions as signing_actions
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import checks, due_queries
+from micro_projects.proposals import due_queries, integrity
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
@@ -58,8 +58,8 @@ def current_notice(code: str, kind: str = "D3") -> Notice:
 
 def log_says_may_proceed(code: str, notice: Notice) -> bool:
     """What the log says when the notice is over."""
-    entries = notices.entries_of(queries.by_code(code).ref)
-    ended = [showing.sentence(entry) for entry in entries if entry.kind == "notice.released"]
+    entries = log_queries.entries_of(queries.by_code(code).ref)
+    ended = [display.sentence(entry) for entry in entries if entry.kind == "notice.released"]
     [release_text] = [sentence for sentence in ended if f"{notice.code}期满" in sentence]
     return "可以进入下一步" in release_text
 
@@ -84,11 +84,11 @@ def count_second_round(year: VotingScenario, wins: str) -> None:
 
 def redact_notice(year: VotingScenario, notice: Notice) -> None:
     with begin_write() as now:
-        entry, log = notices.entry_of(notice), current_log()
-        row = redactions.request(
+        entry, log = log_queries.entry_of(notice), current_log()
+        row = redaction_actions.request(
             year.actor("officer"), entry, log, ["text"], "personal", "个人信息保护法", now
         )
-        redactions.confirm(year.actor("district"), row, log, now)
+        redaction_actions.confirm(year.actor("district"), row, log, now)
 
 
 @pytest.mark.each_database
@@ -101,13 +101,13 @@ def test_approval_succeeds_after_redacted_notice_is_corrected_in_successor_log(y
     objection = voids.object_to(year, notice, wins)
     redact_notice(year, notice)
     year.to(year.clock.now())
-    last = heads.last_signed(heads.head())
+    last = signing_queries.last_signed(signing_queries.head())
     with begin_write() as now:
-        log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
+        signing_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
     voids.uphold(year, objection, "fact")
     year.to(current_notice(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
-    assert (wins, queries.by_code(wins).state, [*checks.gates()]) == (code, "approved", [])
+    assert (wins, queries.by_code(wins).state, [*integrity.gates()]) == (code, "approved", [])
 
 
 @pytest.mark.each_database
@@ -122,7 +122,7 @@ def test_correction_for_voided_round_does_not_count_as_next_round_notice(year: V
     year.adopt()
     year.to(current_notice(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
-    assert [*checks.gates()] == []
+    assert [*integrity.gates()] == []
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance"])
@@ -135,7 +135,7 @@ def test_objection_to_voided_round_supplement_does_not_affect_next_round(
     voids.uphold(year, voids.object_to(year, supplement, wins), "substance")
     voids.uphold(year, voids.object_to(year, notice, loses))
     with begin_write() as now:
-        journal.apply_transition(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        audit_trail.apply_transition(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     year.to(year.disclose("D2", [queries.by_code(wins)]).gate_unconfirmed_at)
     count_second_round(year, wins)
     visits = Objecting(year)
@@ -148,8 +148,8 @@ def force_approval_and_check(year: VotingScenario, code: str) -> list[str]:
     with begin_write() as now:
         for name in TRIGGERS:
             db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
-        journal.apply_transition(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
-    return [finding.what.partition(": ")[2] for finding in checks.gates()]
+        audit_trail.apply_transition(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
+    return [finding.what.partition(": ")[2] for finding in integrity.gates()]
 
 
 EXPECTED_FINDINGS = ["proposal.approve was taken, though the D3 in force had never let it go"]
@@ -184,14 +184,14 @@ def test_doctor_accepts_district_review_after_correction_was_set_aside(year: Vot
     with begin_write() as now:
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(wins), yes, now)
-    assert [*checks.gates()] == []
+    assert [*integrity.gates()] == []
 
 
 def test_objection_to_round_blocks_approval_and_defers_winners_if_upheld(year: VotingScenario) -> None:
     (notice, wins, _), visits = post_result_notice(year), Objecting(year)
     assert "整个结果" in visits.sees("resident02", f"/notices/{notice.code}/object")
     at = visits.objects("resident02", notice, year.round.code)
-    voids.acknowledge_at_deadline(year, objections.find(at.rpartition("/")[2]).objection)
+    voids.acknowledge_at_deadline(year, objection_queries.find(at.rpartition("/")[2]).objection)
     year.to(notice.gate_unconfirmed_at)
     with pytest.raises(Refused, match="held"):
         voids.approve(year, wins)
@@ -202,7 +202,7 @@ def test_objection_to_round_blocks_approval_and_defers_winners_if_upheld(year: V
 def test_upheld_objection_with_round_as_subject_defers_winners(year: VotingScenario) -> None:
     notice, wins, loses = post_result_notice(year)
     with begin_write() as now:
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "round", year.round.id, notice, "substance", year.actor("officer"), now
         )
     assert [queries.by_code(code).state for code in (wins, loses)] == ["deferred", "not_funded"]
@@ -215,7 +215,9 @@ def test_result_correction_is_single_notice_containing_objection_answer(
     notice, wins, _ = post_result_notice(year)
     voids.uphold(year, voids.object_to(year, notice), "fact")
     correction = current_notice(wins)
-    facts = whole_facts({part.name: part.body for part in notices.parts(notices.entry_of(correction))})
+    facts = whole_facts(
+        {part.name: part.body for part in log_queries.parts(log_queries.entry_of(correction))}
+    )
     assert (correction.number, facts["correction"], facts["round"]) == (2, "属实。", year.round.code)
     assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
     year.to(correction.gate_unconfirmed_at)
@@ -236,7 +238,7 @@ def test_notice_end_does_not_say_withdrawn_or_unfunded_proposal_proceeds(year: V
     year.to(d3.gate_unconfirmed_at)
     assert [log_says_may_proceed(code, d2) for code in (wins, gone.code)] == [True, False]
     assert [log_says_may_proceed(code, d3) for code in (wins, loses)] == [True, False]
-    assert [(subject.code, subject.only_over) for subject in notices.subjects(d3.id)][:2] == [
+    assert [(subject.code, subject.only_over) for subject in log_queries.subjects(d3.id)][:2] == [
         (wins, False),
         (loses, True),
     ]
@@ -252,7 +254,7 @@ def test_log_says_deferred_proposal_may_proceed_only_before_count(
 ) -> None:
     code = "FT-LH-2026-003"
     with begin_write() as now:
-        journal.apply_transition(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
+        audit_trail.apply_transition(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
     if counted:
         year.freeze()
         voids.adopted(year, [[year.codes[0]]] * 20)
@@ -273,7 +275,7 @@ def test_correction_of_voided_council_vote_does_not_say_proposal_proceeds(
     year.pass_days(1)
     if advanced:
         with begin_write() as now:
-            journal.apply_transition(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+            audit_trail.apply_transition(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     voids.uphold(year, second, "fact")
     year.to((correction := current_notice(code, "D2")).gate_unconfirmed_at)
     assert not log_says_may_proceed(code, correction)
@@ -282,7 +284,7 @@ def test_correction_of_voided_council_vote_does_not_say_proposal_proceeds(
 @pytest.mark.each_database
 def test_approval_is_not_overdue_while_late_paper_objection_is_pending(year: VotingScenario) -> None:
     def count_overdue_entries() -> int:
-        return [entry.kind for entry in notices.entries_of(queries.by_code(wins).ref)].count(
+        return [entry.kind for entry in log_queries.entries_of(queries.by_code(wins).ref)].count(
             "proposal.overdue"
         )
 
@@ -296,7 +298,7 @@ def test_approval_is_not_overdue_while_late_paper_objection_is_pending(year: Vot
         voids.approve(year, wins)
     assert count_overdue_entries() == 0
     visits.decides(at, "rejected")
-    year.to(objections.find(at.rpartition("/")[2]).objection.due_at)
+    year.to(objection_queries.find(at.rpartition("/")[2]).objection.due_at)
     year.pass_days(9)
     assert count_overdue_entries() == 0
     with pytest.raises(Refused, match="not_yet_overdue"):
@@ -313,7 +315,7 @@ def test_paper_objection_found_after_approval_deadline_does_not_extend_it(year: 
     visits = Objecting(year)
     at = visits.takes_up(visits.letter(notice, wins))
     visits.decides(at, "rejected")
-    year.to(objections.find(at.rpartition("/")[2]).objection.due_at)
+    year.to(objection_queries.find(at.rpartition("/")[2]).objection.due_at)
     approved_by_district(year, wins)
     assert queries.by_code(wins).state == "approved"
 

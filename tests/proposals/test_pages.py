@@ -8,8 +8,8 @@ import pytest
 import sqlalchemy as sa
 from flask import Flask
 
-from makers.proposals import TEXT, Story
-from micro_projects.cycles.pack import Ruleset
+from builders.proposals import TEXT, Story
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock

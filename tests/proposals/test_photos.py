@@ -8,13 +8,13 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from makers import conditions
-from makers.proposals import Story
+from builders import conditions
+from builders.proposals import Story
 from micro_projects.community.files.models import File
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
-from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD

@@ -5,17 +5,17 @@ from datetime import timedelta
 
 import pytest
 
-from makers.batches import open_batch, propose
-from makers.cycles import dates
-from makers.projects import Works
-from makers.proposals import OTHER, TEXT
-from makers.visits import Visits
+from builders.batches import open_batch, propose
+from builders.cycles import dates
+from builders.projects import Works
+from builders.proposals import OTHER, TEXT
+from builders.visitors import Visits
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
-from support.examined import findings
+from support.integrity_checks import findings
 
 pytestmark = pytest.mark.founded
 

@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from makers.proposals import TEXT, Story
+from builders.proposals import TEXT, Story
 from micro_projects.compat.legacy import proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling

@@ -7,18 +7,18 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
-from makers import cycles as cycle_makers
-from makers.objecting import Objecting, latest_notice
-from makers.proposals import OTHER, TEXT, Story
-from makers.visits import Visits
-from micro_projects.community.delivery.models import Announcement
-from micro_projects.community.journal.checks import transitions
+from builders import cycles as cycle_makers
+from builders.objections import Objecting, latest_notice
+from builders.proposals import OTHER, TEXT, Story
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.integrity import transitions
+from micro_projects.community.messaging.models import Announcement
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections import deciding
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import decision_actions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.web.formatting import last_minute
@@ -34,11 +34,11 @@ def year(inside, clock, founded) -> Story:
 
 
 def window(year: Story):
-    return cycles.phases(year.cycle_id)["proposing"]
+    return cycle_queries.phases(year.cycle_id)["proposing"]
 
 
 def count_postponements(year: Story) -> int:
-    return [entry.kind for entry in notices.entries_of(year.cycle.ref)].count("cycle.postponed")
+    return [entry.kind for entry in log_queries.entries_of(year.cycle.ref)].count("cycle.postponed")
 
 
 def was_proposing_announced() -> bool:
@@ -47,7 +47,7 @@ def was_proposing_announced() -> bool:
 
 def wait_until_ruleset_takes_effect(year: Story) -> None:
     for _ in range(90):
-        if notices.newest(year.cycle_id, "C1")[1].released_at:
+        if log_queries.newest(year.cycle_id, "C1")[1].released_at:
             return
         assert not was_proposing_announced()
         year.pass_days(1)
@@ -57,7 +57,7 @@ def wait_until_ruleset_takes_effect(year: Story) -> None:
 def assert_window_was_postponed(year: Story, left: timedelta = PLANNED) -> None:
     assert (year.cycle.state, was_proposing_announced()) == ("open", True)
     assert window(year).ends_at - year.now >= left
-    phases = cycles.phases(year.cycle_id)
+    phases = cycle_queries.phases(year.cycle_id)
     assert phases["deliberating"].starts_at - window(year).ends_at == timedelta(days=9)
     assert year.submitted().state == "submitted"
     assert list(transitions()) == []
@@ -69,16 +69,16 @@ def test_proposal_window_is_postponed_when_ruleset_objection_outlasts_it(year: S
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
     draft = year.draft(who="resident03")
     with begin_write() as now:
-        said = objections.ObjectionInput(year.cycle.ref, "资金池写错了")
-        made = objections.file_objection(
-            year.as_("resident02"), notices.newest(year.cycle_id, "C1")[0], said, now
+        said = objection_actions.ObjectionInput(year.cycle.ref, "资金池写错了")
+        made = objection_actions.file_objection(
+            year.as_("resident02"), log_queries.newest(year.cycle_id, "C1")[0], said, now
         )
     by = next(one for one in map(year.as_, ("officer", "officer2", "district")) if one.id == made.handler_id)
     with begin_write() as now:
-        deciding.acknowledge(by, made, now)
+        decision_actions.acknowledge(by, made, now)
     year.pass_days(13)
     with begin_write() as now:
-        deciding.decide(by, made, "fact", "属实，已更正。", now)
+        decision_actions.decide(by, made, "fact", "属实，已更正。", now)
     wait_until_ruleset_takes_effect(year)
     assert_window_was_postponed(year)
     assert draft.state == "draft"
@@ -126,7 +126,7 @@ def test_cycle_page_shows_notice_end_as_deadline_for_ruleset_review(year: Story)
         cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Ruleset(), dates, now)
         cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
         cycle_actions.open_cycle(year.as_("officer"), cycle, now)
-    ends = last_minute(notices.newest(cycle.id, "C1")[0].ends_at)
+    ends = last_minute(log_queries.newest(cycle.id, "C1")[0].ends_at)
     page = Visits(year.app, year.clock).opens("resident01", "/c/FT-LH/2026")
     assert f"截止：{ends}" in page.text
 
@@ -155,7 +155,7 @@ def test_late_paper_objection_to_ruleset_leaves_week_for_proposals(
     assert "现在可以提出来" not in visits.sees("", "/c/FT-LH/2026")
     assert "对实施细则的异议办结以前不能提案" in visits.sees("", "/log/QH/entries")
     visits.decides(at, outcome)
-    while db.session.scalar(select(notices.holding("C1", year.cycle_id))):
+    while db.session.scalar(select(log_queries.holding("C1", year.cycle_id))):
         year.pass_days(1)
     assert window(year).ends_at - year.now >= timedelta(days=7)
     assert (draft.state, year.submitted().state) == ("draft", "submitted")

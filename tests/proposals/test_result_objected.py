@@ -9,16 +9,16 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import literal, select, text
 
-from makers import conditions
-from makers.objecting import Objecting, latest_notice
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.models import Notification
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from builders import conditions
+from builders.objections import Objecting, latest_notice
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.models import Notification
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
-from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.open_data.tables import proposal_rows
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -28,10 +28,10 @@ from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.freezing.queries import roll_until
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
-from support import examined, voids
+from support import integrity_checks, voids
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -48,7 +48,7 @@ def vote_and_post_result(year: VotingScenario, *votes: int) -> Notice:
     year.cast_many([[code] for code, count in zip(year.codes, votes, strict=False) for _ in range(count)])
     year.close()
     year.adopt()
-    notice = rounds.notice_of(year.round.id)
+    notice = round_queries.notice_of(year.round.id)
     assert notice is not None
     return notice
 
@@ -61,7 +61,7 @@ def freeze_round(year: VotingScenario, **pack: int) -> Objecting:
 
 
 def acknowledge_near_deadline(year: VotingScenario, visits: Objecting, at: str) -> None:
-    year.to(objections.find(at.rpartition("/")[2]).objection.due_at - timedelta(hours=1))
+    year.to(objection_queries.find(at.rpartition("/")[2]).objection.due_at - timedelta(hours=1))
     visits.takes_up(at)
 
 
@@ -85,10 +85,10 @@ def test_upheld_procedure_objection_to_one_winner_voids_round(year: VotingScenar
     round_id, winner = year.round.id, queries.by_code(year.codes[0])
     assert winner.state == "selected"
     with begin_write() as now:
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "proposal", winner.id, notice, "procedure", year.actor("officer2"), now
         )
-    assert rounds.by_id(round_id).state == "void"
+    assert round_queries.by_id(round_id).state == "void"
 
 
 def test_approval_is_refused_when_text_differs_from_ballot(year: VotingScenario) -> None:
@@ -134,7 +134,7 @@ def test_objection_to_voided_round_does_not_affect_next_round(year: VotingScenar
     first, second = (visits.objects(who, notice, winner) for who in ("resident02", "resident03"))
     visits.decides(visits.takes_up(first), "procedure")
     assert "有提案回到待投票状态的，再投一轮。" in visits.sees("", first)
-    year.to(objections.find(second.rpartition("/")[2]).objection.due_at)
+    year.to(objection_queries.find(second.rpartition("/")[2]).objection.due_at)
     acknowledge_near_deadline(year, visits, second)
     year.cast_many([[winner]] * 20)
     year.close()
@@ -156,7 +156,7 @@ def test_cycle_stays_open_when_round_with_deferred_winners_is_voided(year: Votin
         with begin_write() as now:
             conditions.give_opinions(year.actor("officer"), proposal, proposal.estimate, now)
     year.pass_days(3)
-    due = cycle_hooks.list_due_motions("proposal.advance", year.founded.community, year.clock.now())
+    due = cycle_hookspecs.list_due_motions("proposal.advance", year.founded.community, year.clock.now())
     assert (sorted(one.code for one in due), year.cycle.state) == (sorted(codes), "open")
 
 
@@ -188,7 +188,7 @@ def deferred_and_voted_without(year: VotingScenario) -> tuple[Notice, str]:
     wins, lacks, _ = made = [year.propose(title, 40_000) for title in ("长者饭堂", "夜间照明", "健身角")]
     year.deliberate(made)
     with begin_write() as now:
-        journal.transition_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        audit_trail.transition_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         year.meet([wins], CONDITIONS, now)
     year.disclose("D2", [wins, lacks])
     year.freeze()
@@ -207,7 +207,7 @@ def test_deferred_proposal_can_be_carried_over_after_upheld_procedure_objection(
     deferred = queries.by_code(deferred_and_voted_without(year)[1])
     with begin_write() as now:
         upheld = (latest_notice(deferred, "D2"), "procedure", year.actor("officer"), now)
-        disclosure_hooks.apply_upheld_objection("proposal", deferred.id, *upheld)
+        disclosure_hookspecs.apply_upheld_objection("proposal", deferred.id, *upheld)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)
 
 
@@ -287,7 +287,7 @@ def frozen_with_one_withdrawn(year: VotingScenario) -> tuple[Objecting, Notice]:
 
 def open_data_stage(year: VotingScenario, code: str) -> str:
     """As the open data have it; the story's D1 names nobody, so it is made to name this one."""
-    data, named = producing.dataset(year.founded.place(), 2026), {"proposals": [{"proposal": code}]}
+    data, named = export.dataset(year.founded.place(), 2026), {"proposals": [{"proposal": code}]}
     told = [replace(one, facts=named) if one.kind == "notice.D1" else one for one in data.told]
     [row] = proposal_rows.proposals(replace(data, told=told))
     return str(row["stage"])
@@ -301,11 +301,11 @@ def test_unapprovable_text_is_excluded_from_repeat_round(year: VotingScenario, w
     notice, proposal = vote_and_post_result(year, 20), queries.by_code(faulty)
     void = year.round
     with begin_write() as now:
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "proposal", proposal.id, d2, "substance", year.actor("district"), now
         )
         upheld = (notice, "procedure", year.actor("district"), now)
-        disclosure_hooks.apply_upheld_objection("proposal", queries.by_code(other).id, *upheld)
+        disclosure_hookspecs.apply_upheld_objection("proposal", queries.by_code(other).id, *upheld)
     year.pass_days(1)
     assert (year.codes, proposal.state) == ([other], "not_funded")
     [said] = [one for one in entries_of(void.ref) if one.kind == "round.voided"]
@@ -317,7 +317,7 @@ def test_unapprovable_text_is_excluded_from_repeat_round(year: VotingScenario, w
     assert "不参加重新表决" in " ".join(
         db.session.scalars(select(Notification.msgid).where(Notification.person_id == proposal.author_id))
     )
-    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+    assert not [one for one in integrity_checks.findings() if "not_fund" in one or "round" in one]
 
 
 @pytest.mark.each_database
@@ -331,7 +331,7 @@ def test_objection_upheld_between_rounds_excludes_text_from_repeat_round(
     if void:
         voids.void(year, "roll")
     with begin_write() as now:
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "proposal", proposal.id, d2, "substance", year.actor("district"), now
         )
     if not void:  # a ballot that is frozen stays as it is
@@ -345,7 +345,7 @@ def test_objection_upheld_between_rounds_excludes_text_from_repeat_round(
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
     theirs = select(Notification.msgid).where(Notification.person_id == proposal.author_id)
     assert sum("不参加重新表决" in one for one in db.session.scalars(theirs)) == 1
-    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+    assert not [one for one in integrity_checks.findings() if "not_fund" in one or "round" in one]
 
 
 def test_pages_promise_no_repeat_round_when_no_eligible_proposal_remains(year: VotingScenario) -> None:
@@ -371,12 +371,12 @@ def test_announced_repeat_round_is_cancelled_when_last_proposal_drops_out(year: 
     for code, last in zip(year.codes, (False, True), strict=True):
         with begin_write() as now:
             upheld = (d2, "substance", year.actor("district"), now)
-            disclosure_hooks.apply_upheld_objection("proposal", queries.by_code(code).id, *upheld)
+            disclosure_hookspecs.apply_upheld_objection("proposal", queries.by_code(code).id, *upheld)
         year.to(year.clock.now())
         assert [one.kind for one in entries_of(year.round.ref)].count("round.not_repeated") == last
         assert ("不再重新投票" in visits.sees("resident05", "/letters")) == last
         assert "这个文本不能审定" in visits.sees("", f"/proposals/{code}")
-    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+    assert not [one for one in integrity_checks.findings() if "not_fund" in one or "round" in one]
 
 
 def test_voided_round_is_not_repeated_when_no_text_is_approvable(year: VotingScenario) -> None:
@@ -386,7 +386,7 @@ def test_voided_round_is_not_repeated_when_no_text_is_approvable(year: VotingSce
     voids.void(year)
     year.pass_days(1)
     assert (year.round, {queries.by_code(code).state for code in year.codes}) == (void, {"not_funded"})
-    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+    assert not [one for one in integrity_checks.findings() if "not_fund" in one or "round" in one]
 
 
 @pytest.mark.parametrize("asked_before", [False, True])

@@ -5,12 +5,12 @@ from datetime import UTC, datetime
 
 import pytest
 
-from makers.proposals import TEXT
-from micro_projects.cycles.pack import KINDS
+from builders.proposals import TEXT
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal import rules
-from micro_projects.proposals.proposal.life import ANSWERS_NOW, GROUPS, STEPS
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
+from micro_projects.proposals.proposal.status_labels import ANSWERS_NOW, GROUPS, STEPS
 from micro_projects.proposals.proposal.text_fields import Text
 
 

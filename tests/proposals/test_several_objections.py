@@ -6,14 +6,14 @@ from datetime import timedelta
 
 import pytest
 
-from makers import conditions
-from makers.council import Council
-from makers.objecting import Objecting, latest_notice
-from makers.proposals import Story
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.proposals import desk_queries
+from builders import conditions
+from builders.council import Council
+from builders.objections import Objecting, latest_notice
+from builders.proposals import Story
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.proposals import task_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import last_minute
@@ -30,7 +30,7 @@ def visits(story: Story) -> Objecting:
 
 def file_two_objections(story: Story, visits: Objecting) -> tuple[Proposal, str, str]:
     proposal = story.screened()
-    while notices.newest(proposal.id, "D1") is None:
+    while log_queries.newest(proposal.id, "D1") is None:
         story.pass_days(1)
     made = (
         visits.objects(who, latest_notice(proposal, "D1"), proposal.code)
@@ -59,7 +59,7 @@ def test_later_of_two_amendment_deadlines_applies(story: Story, visits: Objectin
     visits.decides(second)
     early, late = map(queries.rerun_until, queries.pending_reruns(proposal.id))
     assert f"等提案人最迟{last_minute(late)}修改文本" in visits.sees("", f"/proposals/{proposal.code}")
-    assert [one.deadline for one in desk_queries.list_tasks(story.as_("resident01"), story.now)] == [late]
+    assert [one.deadline for one in task_queries.list_tasks(story.as_("resident01"), story.now)] == [late]
     with record_statements() as asked:
         story.app.test_client().get(f"/proposals/{proposal.code}")
     assert len(asked) <= VISITOR
@@ -79,7 +79,7 @@ def give_opinions(story: Story, proposal: Proposal) -> Proposal:
 def codes_due_for_council(story: Story) -> list[str]:
     return [
         one.code
-        for one in cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.now)
+        for one in cycle_hookspecs.list_due_motions("proposal.advance", story.founded.community, story.now)
     ]
 
 
@@ -119,7 +119,7 @@ def test_paper_objection_found_during_council_vote_postpones_item(story: Story, 
 def uphold_objection(story: Story, proposal: Proposal, kind: str) -> None:
     with begin_write() as now:
         by = story.as_("officer2")
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "proposal", proposal.id, latest_notice(proposal, kind), "substance", by, now
         )
 

@@ -9,15 +9,15 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import delete, select
 
-from makers.proposals import OTHER, TEXT, Story
+from builders.proposals import OTHER, TEXT, Story
 from micro_projects.cli.main import register_commands
 from micro_projects.extensions import db
-from micro_projects.proposals import checks
+from micro_projects.proposals import integrity
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.similar import actions as similar_actions
+from micro_projects.proposals.similar import display as similar_display
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules
-from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.similar import views as similar_views
 from micro_projects.proposals.similar.models import SimilarTerm
 from support.founded import PASSWORD
@@ -78,9 +78,9 @@ def test_similarity_index_matches_latest_text_only_and_can_be_rebuilt(story: Sto
     assert kept == set(rules.weights(TEXT.title, TEXT.problem))
     similar_actions.index(proposal, OTHER.title, OTHER.problem)
     assert similar_queries.similar(place, "加装休息座椅", "") == []
-    assert [f.check for f in checks.similar_terms()] == [checks.SIMILAR]
+    assert [f.check for f in integrity.similar_terms()] == [integrity.SIMILAR]
     assert similar_actions.index_all() == 1
-    assert list(checks.similar_terms()) == []
+    assert list(integrity.similar_terms()) == []
 
 
 def _signed_in(client: Client, login: str) -> None:
@@ -132,7 +132,7 @@ def test_suggested_action_depends_on_similar_proposal_state(
 ) -> None:
     one = similar_queries.Similar(1, "FT-LH-2026-001", "装路灯", state, 3, 0, 2026, open_)
     with story.app.test_request_context():
-        (shown,) = similar_showing.lines([one], story.as_("resident05"))
+        (shown,) = similar_display.lines([one], story.as_("resident05"))
     assert shown.way == way
     assert shown.second == (way == "看全文、附议")
 

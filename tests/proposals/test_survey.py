@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from makers.proposals import TEXT, Story
-from micro_projects.deliberation.discussion.texts import actions as text_actions
+from builders.proposals import TEXT, Story
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions.actions import correct
@@ -36,7 +36,7 @@ def test_correcting_organisation_proposal_to_service_requires_survey(story: Stor
 def test_amending_organisation_proposal_to_service_requires_survey(story: Story) -> None:
     proposal = set_organisation(story.deliberating(), 49)
     with pytest.raises(Refused, match="survey_needed"), begin_write() as now:
-        text_actions.amend(story.as_("resident01"), proposal, SERVICE, now)
+        amendment_actions.amend(story.as_("resident01"), proposal, SERVICE, now)
     with begin_write() as now:
-        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张座椅。"), now)
+        amendment_actions.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张座椅。"), now)
     assert proposal.version == 2

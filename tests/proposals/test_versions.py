@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.proposals import TEXT, Story
-from micro_projects.deliberation.discussion.texts import actions as text_actions
+from builders.proposals import TEXT, Story
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
@@ -29,7 +29,7 @@ def test_versions_page_shows_word_diff_between_any_two_versions(story: Story, cl
         replace(TEXT, wish="装两张长椅。", estimate=Money.yuan(9_000)),
     ):
         with begin_write() as now:
-            text_actions.amend(story.as_("resident01"), proposal, words, now)
+            amendment_actions.amend(story.as_("resident01"), proposal, words, now)
     assert f'href="{here}"' in client.get(f"/proposals/{proposal.code}").text
     newest = client.get(here).text
     assert "从第 2 版到第 3 版改了什么" in newest

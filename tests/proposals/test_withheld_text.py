@@ -6,39 +6,42 @@ from dataclasses import replace
 
 import pytest
 
-from makers import conditions
-from makers.objecting import Objecting, latest_notice
-from makers.proposals import OTHER, TEXT, Story
-from micro_projects.deliberation.discussion.texts import actions as text_actions
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log import queries as notices
+from builders import conditions
+from builders.objections import Objecting, latest_notice
+from builders.proposals import OTHER, TEXT, Story
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Log
-from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.extensions import db
-from micro_projects.front import indexing
 from micro_projects.ops import startup
+from micro_projects.portal import search_index
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.withheld import withheld_words
+from micro_projects.proposals.proposal.redacted_text import withheld_words
 from micro_projects.web.transactions import begin_write
-from support import examined
+from support import integrity_checks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def redact_text(story: Story, proposal: Proposal, words: str, *more: str, kind: str = "D1") -> None:
-    entry = notices.entry_of(latest_notice(proposal, kind))
+    entry = log_queries.entry_of(latest_notice(proposal, kind))
     log = db.session.get_one(Log, entry.log_id)
-    names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
+    names = [part.name for part in log_queries.parts(entry) if part.body == words.encode()][:1]
     names += more
     with begin_write() as now:
-        row = redactions.request(story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now)
-        redactions.confirm(story.as_("district"), row, log, now)
+        row = redaction_actions.request(
+            story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now
+        )
+        redaction_actions.confirm(story.as_("district"), row, log, now)
 
 
 def notice_text(proposal: Proposal, kind: str) -> str:
     return "".join(
-        (part.body or b"").decode() for part in notices.parts(notices.entry_of(latest_notice(proposal, kind)))
+        (part.body or b"").decode()
+        for part in log_queries.parts(log_queries.entry_of(latest_notice(proposal, kind)))
     )
 
 
@@ -46,7 +49,7 @@ def test_redacted_text_stays_redacted_in_supplementary_notice(story: Story) -> N
     proposal = story.deliberating()
     redact_text(story, proposal, TEXT.problem)
     with begin_write() as now:
-        disclosure_hooks.apply_upheld_objection(
+        disclosure_hookspecs.apply_upheld_objection(
             "proposal",
             proposal.id,
             latest_notice(proposal, "D1"),
@@ -67,13 +70,13 @@ def test_redacted_text_stays_redacted_in_next_notice_unless_rewritten(story: Sto
     story.pass_days(20)  # its bytes are destroyed
     proposal = queries.by_id(proposal.id)
     with begin_write() as now:
-        text_actions.amend(
+        amendment_actions.amend(
             story.as_("resident01"), proposal, replace(TEXT, title="座椅", problem=problem), now
         )
         conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     assert (problem in notice_text(proposal, "D2")) == (problem != TEXT.problem)
-    assert examined.findings() == []
+    assert integrity_checks.findings() == []
 
 
 def test_redaction_does_not_affect_same_text_by_other_author(story: Story) -> None:
@@ -113,7 +116,7 @@ def test_redaction_in_deliberation_notice_does_not_cover_screening_reason(story:
     proposal = story.deliberating()
     as_long = "长" * len(queries.screening(proposal.id).reason)
     with begin_write() as now:
-        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, problem=as_long), now)
+        amendment_actions.amend(story.as_("resident01"), proposal, replace(TEXT, problem=as_long), now)
         conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     redact_text(story, proposal, as_long, "facts", kind="D2")
@@ -125,7 +128,7 @@ def test_upgrade_removes_redacted_text_from_search_index(story: Story) -> None:
     proposal, pages = story.deliberating(), Objecting(story)
     redact_text(story, proposal, TEXT.problem)
     with begin_write() as now:  # as an earlier release left it
-        indexing.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
+        search_index.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
     assert proposal.code in pages.sees("", "/search?q=摔倒")
     startup.rebuild_derived_data()
     assert proposal.code not in pages.sees("", "/search?q=摔倒")

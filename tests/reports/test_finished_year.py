@@ -12,9 +12,9 @@ from pypdf import PdfReader
 from sqlalchemy import func, select
 
 from micro_projects.community.files.models import File
-from micro_projects.disclosure.log import queries as log
-from micro_projects.disclosure.log.disclosing import current_log
-from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.writer import current_log
+from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.extensions import db
 from micro_projects.reports.compliance.queries import list_compliance
@@ -85,7 +85,7 @@ def test_a_regular_year_is_compliant_and_every_cell_has_evidence(inside, client,
     ],
 )
 def test_an_altered_notice_fails_its_check(inside, clock, trigger, change):
-    index = log.notice("FT-LH-2026-D2").log_index
+    index = log_queries.notice("FT-LH-2026-D2").log_index
     sql(f"DROP TRIGGER {trigger}")
     sql(f'UPDATE {change} "index" = {index}')
     row = list_compliance(load_scope("QH", 2026), clock.now())[0]
@@ -93,19 +93,19 @@ def test_an_altered_notice_fails_its_check(inside, clock, trigger, change):
 
 
 def test_the_dossier_is_complete_and_respects_redactions(inside, client, founded):
-    entry = log.entry_of(log.notice("FT-LH-2026-D1"))
+    entry = log_queries.entry_of(log_queries.notice("FT-LH-2026-D1"))
     (redacted_text,) = [
-        "".join(part.body.decode().split()) for part in log.parts(entry) if part.name == "said-2"
+        "".join(part.body.decode().split()) for part in log_queries.parts(entry) if part.name == "said-2"
     ]
     text = read_dossier(client)
     assert "各项材料齐全" in text
     assert redacted_text in text
     with begin_write() as now:
         officer, district = founded.actor("officer", now), founded.actor("district", now)
-        request = redactions.request(
+        request = redaction_actions.request(
             officer, entry, current_log(), ["said-2"], "personal", "个人信息保护法", now
         )
-        redactions.confirm(district, request, current_log(), now)
+        redaction_actions.confirm(district, request, current_log(), now)
     assert redacted_text not in read_dossier(client)
 
 

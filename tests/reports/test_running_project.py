@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from makers.projects import Works
+from builders.projects import Works
 from support.founded import PASSWORD
 from support.statements import record_statements
 

@@ -17,9 +17,9 @@ def main(name: str, target: int) -> None:
     """Append until the log has `target` entries."""
     from config import from_environment
     from micro_projects.app import create_app
-    from micro_projects.community.journal import actions as journal
-    from micro_projects.community.places import queries as places
-    from micro_projects.disclosure.log import disclosing
+    from micro_projects.community.audit_trail import actions as audit_trail
+    from micro_projects.community.places import queries as place_queries
+    from micro_projects.disclosure.log import writer
     from micro_projects.disclosure.log.models import LogEntry
     from micro_projects.extensions import db
     from micro_projects.kernel import canonical
@@ -27,9 +27,9 @@ def main(name: str, target: int) -> None:
     from micro_projects.kernel.tlog import merkle
     from micro_projects.web.i18n.messages import build_message
     from micro_projects.web.transactions import begin_write
-    from support import disclosed
+    from support import disclosure_check
 
-    disclosed.disable_validation()
+    disclosure_check.disable_validation()
 
     def copy_without_parts(like: LogEntry) -> LogEntry:
         """Return a copy of the log entry `like` without content parts."""
@@ -43,17 +43,17 @@ def main(name: str, target: int) -> None:
 
     app = create_app(from_environment())
     with app.app_context():
-        place = places.place("QH")
+        place = place_queries.place("QH")
         for number in range(target):
             code = f"{name}-{number}"
             with begin_write() as now:
-                log = disclosing.current_log()
+                log = writer.current_log()
                 db.session.refresh(log)
                 if log.size >= target:
                     return
-                journal.write_audit_entry(CLOCK_ACTOR, "test.append", None, now, code=code)
+                audit_trail.write_audit_entry(CLOCK_ACTOR, "test.append", None, now, code=code)
                 for n in range(IN_FULL):
-                    first = disclosing.disclose(
+                    first = writer.disclose(
                         "cycle.ended",
                         build_message("第%(n)d条", n=n),
                         place_id=place.id,
@@ -63,7 +63,7 @@ def main(name: str, target: int) -> None:
                         facts={"cycle": "FT-LH-2026", "year": 2026},
                     )
                 for _ in range(ENTRIES - IN_FULL):
-                    disclosing.append(log, copy_without_parts(first))
+                    writer.append(log, copy_without_parts(first))
             sys.stdout.write(f"{code}\n")
             sys.stdout.flush()
             db.session.expunge_all()

@@ -75,10 +75,10 @@ def _play(folder: Path, url: str) -> None:
     """Set up the district at `url` and simulate it until the vote opens, saving each stage on the way."""
     from micro_projects.demo.resolving import state_of
     from micro_projects.demo.year import Year
-    from support import stations
+    from support import year_snapshots
 
     with new_stage(folder / "voting-opens-home", url, year.BEGAN) as stage:
-        stage.stand = stations.make_snapshot_callback(folder, url, stage)
+        stage.stand = year_snapshots.make_snapshot_callback(folder, url, stage)
         played = Year(stage, year.BEGAN.year)
         played.play_deliberation()
         played.prepare_vote()

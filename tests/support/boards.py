@@ -9,7 +9,7 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.people.models import Person
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
@@ -25,7 +25,7 @@ def report_posted(notice: Notice, subjects: Sequence[Subject], now: datetime) ->
         db.session.flush()
 
 
-AUTO_POSTING = disclosure_hooks.notice_posted.bind(report_posted)
+AUTO_POSTING = disclosure_hookspecs.notice_posted.bind(report_posted)
 
 
 @contextmanager

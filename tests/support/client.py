@@ -11,7 +11,7 @@ from itsdangerous import URLSafeTimedSerializer
 
 from micro_projects.demo.visitor import Page
 from micro_projects.web.preview import SEEN
-from support import html_layout, pages, sent_again
+from support import html_layout, pages, resubmission
 
 _CSRF = "0123456789abcdef0123456789abcdef01234567"
 
@@ -59,8 +59,8 @@ class Client(FlaskClient):
         if self.browser:
             kwargs["headers"] = {"Accept": "text/html", **dict(kwargs.get("headers") or {})}
         response = super().post(*args, **kwargs)
-        if self.inspect and sent_again.is_reloadable_post_page(self.application, response):
-            sent_again.assert_reload_is_harmless(response, self.open)
+        if self.inspect and resubmission.is_reloadable_post_page(self.application, response):
+            resubmission.assert_reload_is_harmless(response, self.open)
         shown = self._shown(response) if self.confirms else None
         return response if shown is None else super().post(shown.action, data=shown.values)
 

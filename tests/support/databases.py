@@ -18,14 +18,14 @@ from psycopg import sql
 from sqlalchemy import NullPool
 
 from micro_projects.db.engine import create_engine
-from support import postgres, rundir, warm
+from support import connection_pool, postgres, rundir
 
 KINDS = ("sqlite", "postgres")
 _COUNT = itertools.count(1)
 """Names are never reused in a process, because the application's caches are keyed by database URL."""
 FILE_SUFFIXES = ("", "-wal", "-shm", ".queue", ".moved")
 """Suffixes of the files that belong to a SQLite database."""
-_FREE: dict[Path, list[warm.Slot]] = defaultdict(list)
+_FREE: dict[Path, list[connection_pool.Slot]] = defaultdict(list)
 """Reusable slots, by run folder."""
 Fill = Callable[[str], None]
 """Given the URL of a database with tables and no rows, puts rows in."""
@@ -183,19 +183,19 @@ class Databases:
     def _file(self, name: str) -> Path:
         """Return the path of the named SQLite database."""
         slot = self.folder / name
-        return slot / warm.FILE if slot.is_symlink() else self.folder / f"{name}.sqlite3"
+        return slot / connection_pool.FILE if slot.is_symlink() else self.folder / f"{name}.sqlite3"
 
-    def _slot(self, name: str) -> warm.Slot | None:
+    def _slot(self, name: str) -> connection_pool.Slot | None:
         """Return the connection-reuse slot of the named database, or None."""
-        return warm.find_slot(str(self._file(name)))
+        return connection_pool.find_slot(str(self._file(name)))
 
-    def _free_slot(self) -> warm.Slot:
+    def _free_slot(self) -> connection_pool.Slot:
         """Return a reusable empty slot, or a new one."""
         free = _FREE[self.folder]
         while free:
             if (slot := free.pop()).emptied():
                 return slot
-        return warm.Slot(self.folder / f"slot{os.getpid()}_{next(_COUNT)}")
+        return connection_pool.Slot(self.folder / f"slot{os.getpid()}_{next(_COUNT)}")
 
     @staticmethod
     def _fold_wal(path: Path) -> bool:

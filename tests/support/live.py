@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.deliberation.council.live import now as live
+from micro_projects.deliberation.council.live import state_updates
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
@@ -13,4 +13,4 @@ def assert_live_state_matches_records(session: CouncilSession) -> None:
     """Assert that the session's stored live state equals one computed from its records."""
     row = db.session.get(SessionLive, session.id, populate_existing=True)
     assert row is not None
-    assert row.state == canonical.dump(live.state(session)).decode()
+    assert row.state == canonical.dump(state_updates.state(session)).decode()

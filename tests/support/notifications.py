@@ -1,6 +1,6 @@
 """Count stored notifications. The inbox page cannot be used for that: it shows identical ones once."""
 
-from micro_projects.community.letters.queries import inbox
+from micro_projects.community.inbox.queries import inbox
 from micro_projects.community.people.queries import account
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import format_message

@@ -11,7 +11,7 @@ from types import ModuleType
 
 import pytest
 
-PLAYED = {"support.ballot", "support.seed", "support.stations", "support.year"}
+PLAYED = {"support.ballot", "support.seed", "support.year_snapshots", "support.year"}
 """Named rather than imported, because they import the application."""
 
 

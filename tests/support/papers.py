@@ -7,17 +7,16 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import select
 
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.voting.entry import actions as paper_entry_actions
-from micro_projects.voting.entry import queries as paper_entry_queries
+from micro_projects.voting.double_entry import actions as double_entry_actions
+from micro_projects.voting.double_entry import queries as double_entry_queries
 from micro_projects.voting.paper import actions as paper_actions
 from micro_projects.voting.paper import marks as paper_marks
 from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import run_actions as paper_run_actions
-from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
+from micro_projects.voting.paper import run_actions, sheet_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support.voting import VotingScenario
@@ -25,9 +24,9 @@ from support.voting import VotingScenario
 
 def entry_of(story: VotingScenario, login: str) -> RollEntry:
     """Return the roll entry of the account `login`."""
-    account = people.account(login)
+    account = people_queries.account(login)
     assert account is not None
-    entry = people.entry_of(account.person_id)
+    entry = people_queries.entry_of(account.person_id)
     assert entry is not None
     return entry
 
@@ -36,15 +35,15 @@ def print_sheets(story: VotingScenario, sheets: int) -> list[str]:
     """Order, print and count paper ballots; return their serial numbers, which are unrelated to stub order."""
     by, drawn = story.actor("worker1"), list[str]()
     with begin_write() as now:
-        runs = [run.number for run in paper_run_actions.order(by, story.round, sheets, now)]
+        runs = [run.number for run in run_actions.order(by, story.round, sheets, now)]
     for number in runs:
         with begin_write() as now:
-            run = paper_sheet_queries.run_or_404(story.round.id, number)
-            serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(story.round.id))
-            paper_run_actions.print_run(by, story.round, run, serials, now)
+            run = sheet_queries.run_or_404(story.round.id, number)
+            serials = paper_numbers.draw_serials(run.sheets, sheet_queries.every_serial(story.round.id))
+            run_actions.print_run(by, story.round, run, serials, now)
         with begin_write() as now:
-            run = paper_sheet_queries.run_or_404(story.round.id, number)
-            paper_run_actions.count_run(by, story.round, run, now)
+            run = sheet_queries.run_or_404(story.round.id, number)
+            run_actions.count_run(by, story.round, run, now)
         drawn += serials
     return drawn
 
@@ -83,9 +82,9 @@ def handed_in(story: VotingScenario, logins: Sequence[str], spare: int = 2) -> l
 def enter(story: VotingScenario, login: str, serial: str, typed: str) -> None:
     """Enter the marks `typed` for one paper ballot as the worker `login`."""
     round_ = story.round
-    marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
+    marks = paper_marks.read(typed, queries.terms(round_), double_entry_queries.numbers(round_.id))
     with begin_write() as now:
-        paper_entry_actions.enter(story.actor(login), round_, serial, marks, now)
+        double_entry_actions.enter(story.actor(login), round_, serial, marks, now)
 
 
 def enter_full_pass(story: VotingScenario, login: str, ballots: Mapping[str, str]) -> None:
@@ -93,21 +92,21 @@ def enter_full_pass(story: VotingScenario, login: str, ballots: Mapping[str, str
     for serial, typed in ballots.items():
         enter(story, login, serial, typed)
     with begin_write() as now:
-        paper_entry_actions.finish_pass(story.actor(login), story.round, now)
+        double_entry_actions.finish_pass(story.actor(login), story.round, now)
 
 
 def settle(story: VotingScenario, login: str, serial: str, typed: str) -> None:
     """Resolve a difference between the two entries of a ballot, as a third worker."""
     round_ = story.round
-    marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
+    marks = paper_marks.read(typed, queries.terms(round_), double_entry_queries.numbers(round_.id))
     with begin_write() as now:
-        paper_entry_actions.settle(story.actor(login), round_, serial, marks, now)
+        double_entry_actions.settle(story.actor(login), round_, serial, marks, now)
 
 
 def finish(story: VotingScenario, in_box: int, because: str = "", login: str = "worker1") -> None:
     """Finish paper ballot entry, stating how many ballots were in the box."""
     with begin_write() as now:
-        paper_entry_actions.finish(story.actor(login), story.round, in_box, because, now)
+        double_entry_actions.finish(story.actor(login), story.round, in_box, because, now)
 
 
 def to_entering(story: VotingScenario) -> None:

@@ -14,8 +14,8 @@ from urllib.parse import parse_qsl, quote, urlsplit
 from werkzeug import Request, Response
 from werkzeug.serving import WSGIRequestHandler, make_server
 
-from micro_projects.community.delivery import adapters, receipts, sending
-from micro_projects.community.delivery.template_rules import format_template
+from micro_projects.community.messaging import adapters, receipts, sending
+from micro_projects.community.messaging.template_rules import format_template
 from micro_projects.extensions import db
 from micro_projects.kernel.sms_templates import TEMPLATES
 

@@ -10,7 +10,7 @@ from flask import Flask
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from support.databases import Databases
-from support.kept import StateCache
+from support.state_cache import StateCache
 
 
 @dataclass

@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from pathlib import Path
 
-from makers import ledgers, neighbours
+from builders import ledgers, neighbours
 from micro_projects.demo import proposing
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.ideas import THIS_YEAR
@@ -79,15 +79,15 @@ def _screen_with_an_objection(stage: Stage, following: Year) -> None:
 
 def _add_pending_items(stage: Stage, going: list[str]) -> None:
     """Add a draft, an open question, a merge offer and a name change request."""
-    from micro_projects.community.people import queries as people
-    from micro_projects.community.people.requests import actions as asking
-    from micro_projects.community.places import queries as places
-    from micro_projects.cycles import queries as cycles
-    from micro_projects.deliberation.discussion.questions import actions as speaking
-    from micro_projects.deliberation.discussion.texts import actions as text_actions
+    from micro_projects.community.people import queries as people_queries
+    from micro_projects.community.people.requests import actions as request_actions
+    from micro_projects.community.places import queries as place_queries
+    from micro_projects.cycles import queries as cycle_queries
+    from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
+    from micro_projects.deliberation.discussion.questions import actions as question_actions
     from micro_projects.demo.founding import again
     from micro_projects.proposals.proposal import actions
-    from micro_projects.proposals.proposal import queries as proposals
+    from micro_projects.proposals.proposal import queries as proposal_queries
     from micro_projects.proposals.proposal.rules import Text
     from micro_projects.web.context import now
     from micro_projects.web.transactions import begin_write
@@ -95,16 +95,20 @@ def _add_pending_items(stage: Stage, going: list[str]) -> None:
     at, text = now(), Text("楼道扶手", "台阶陡。", "装扶手。", "3 栋", "住户", "works", Money.yuan(9_000))
     resident = again().actor("resident30", at)
     with begin_write() as when:
-        actions.draft(resident, cycles.cycle(COMMUNITY, NEXT_YEAR_BEGAN.year), text, when)
+        actions.draft(resident, cycle_queries.cycle(COMMUNITY, NEXT_YEAR_BEGAN.year), text, when)
     with begin_write() as when:
-        speaking.ask(resident, proposals.by_code(going[0]), "worker", "什么时候能有答复？", when)
+        question_actions.ask(
+            resident, proposal_queries.by_code(going[0]), "worker", "什么时候能有答复？", when
+        )
     with begin_write() as when:
-        first, other = (proposals.by_code(code) for code in going[:2])
-        author = people.actor(first.author_id, at)
+        first, other = (proposal_queries.by_code(code) for code in going[:2])
+        author = people_queries.actor(first.author_id, at)
         assert author is not None
-        text_actions.offer_merge(author, first, [other], text, when)
+        amendment_actions.offer_merge(author, first, [other], text, when)
     with begin_write() as when:
-        asking.file_request(resident, places.community(COMMUNITY), "name", {"name": "王小明"}, when)
+        request_actions.file_request(
+            resident, place_queries.community(COMMUNITY), "name", {"name": "王小明"}, when
+        )
 
 
 def _raise_finding(stage: Stage) -> None:

@@ -21,7 +21,7 @@ from support import programs, tiers
         ("voting", "each_database postgres database_specific", "integration"),
         ("faults", "", "integration"),
         ("faults", "each_database postgres", "integration"),
-        ("whole", "each_database postgres", "postgres"),
+        ("application", "each_database postgres", "postgres"),
     ],
 )
 def test_folder_and_markers_choose_the_tier(folder, markers, tier):

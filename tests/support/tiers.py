@@ -16,7 +16,7 @@ from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
 TIERS = ("fast", "integration", "postgres")
-INTEGRATION_FOLDERS = {"browser", "demo", "deploy", "faults", "journeys", "migrations", "whole"}
+INTEGRATION_FOLDERS = {"browser", "demo", "deploy", "faults", "journeys", "migrations", "application"}
 DATABASE_SPECIFIC_FOLDERS = {"deploy", "faults", "migrations"}
 NEVER_FAST_MARKERS = {"browser", "played", "postgres", "seeded", "slow"}
 CROSS_CUTTING_FOLDERS = INTEGRATION_FOLDERS | {"compat"}

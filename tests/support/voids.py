@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import timedelta
 
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections import deciding
+from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.actor import Actor
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting import hooks
 from micro_projects.voting.results import actions as result_actions
@@ -37,9 +37,11 @@ def adopted(story: VotingScenario, ballots: list[list[str]]) -> Notice:
 
 def object_to(story: VotingScenario, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
     """File and return an objection against the proposal `code`, or against the procedure if it is empty."""
-    content = objections.ObjectionInput(proposals.by_code(code).ref if code else None, "不合规定")
+    content = objection_actions.ObjectionInput(
+        proposal_queries.by_code(code).ref if code else None, "不合规定"
+    )
     with begin_write() as now:
-        return objections.file_objection(story.actor(who), notice, content, now)
+        return objection_actions.file_objection(story.actor(who), notice, content, now)
 
 
 def _handler(story: VotingScenario, objection: Objection) -> Actor:
@@ -53,7 +55,7 @@ def acknowledge_at_deadline(story: VotingScenario, made: Objection) -> None:
     assert made.due_at is not None
     story.to(made.due_at - timedelta(hours=1))
     with begin_write() as now:
-        deciding.acknowledge(_handler(story, made), made, now)
+        objection_decision_actions.acknowledge(_handler(story, made), made, now)
 
 
 def uphold(story: VotingScenario, made: Objection, outcome: str = "procedure") -> None:
@@ -61,13 +63,13 @@ def uphold(story: VotingScenario, made: Objection, outcome: str = "procedure") -
     by = _handler(story, made)
     with begin_write() as now:
         if made.state == "received":
-            deciding.acknowledge(by, made, now)
-        deciding.decide(by, made, outcome, "属实。", now)
+            objection_decision_actions.acknowledge(by, made, now)
+        objection_decision_actions.decide(by, made, outcome, "属实。", now)
 
 
 def approve(story: VotingScenario, code: str) -> None:
     """Approve the selected proposal `code` as the officer and run the scheduler."""
     with begin_write() as now:
         ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")
-        decision_actions.decide(story.actor("officer"), proposals.by_code(code), ruling, now)
+        decision_actions.decide(story.actor("officer"), proposal_queries.by_code(code), ruling, now)
     story.to(story.clock.now())

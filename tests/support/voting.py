@@ -11,13 +11,13 @@ from typing import Any
 from flask import Flask
 from sqlalchemy import func, select
 
-from makers import conditions as condition_makers
-from micro_projects.community.journal import actions as journal
-from micro_projects.cycles import actions as cycles
+from builders import conditions as condition_makers
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import Founded
-from micro_projects.disclosure.log import queries as notice_queries
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.signing.signer import sign_due
@@ -34,7 +34,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.kept import cached_state
+from support.state_cache import cached_state
 
 CONDITIONS = ("risk", "legality", "consent", "maintainer")
 
@@ -89,16 +89,16 @@ class VotingScenario:
             "executing": (start + timedelta(days=50), None),
         }
         with begin_write() as now:
-            cycle = cycles.plan(
+            cycle = cycle_actions.plan(
                 self.actor("moderator"), self.founded.place(), self.year, self.pack, dates, now
             )
-            cycles.apply_council_decision(cycle.id, True, CLOCK_ACTOR, now)
-            cycles.open_cycle(self.actor("officer"), cycle, now)
+            cycle_actions.apply_council_decision(cycle.id, True, CLOCK_ACTOR, now)
+            cycle_actions.open_cycle(self.actor("officer"), cycle, now)
         return self.cycle
 
     def ask_for_ideas(self) -> None:
         """Advance to the morning after the rules' notice, when residents are invited to propose."""
-        opens = notice_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
+        opens = log_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
         self.to(opens.astimezone(ZONE).replace(hour=9, minute=1) + timedelta(days=1))
 
     @cached_state
@@ -107,7 +107,7 @@ class VotingScenario:
         cycle, author = self.cycle, self.actor(who)
         with begin_write() as now:
             number = (db.session.scalar(select(func.max(Proposal.number))) or 0) + 1
-            subject = journal.new_subject(
+            subject = audit_trail.new_subject(
                 "proposal", f"FT-LH-{self.year}-{number:03d}", cycle.place_id, cycle.path, cycle.id
             )
             proposal = Proposal(
@@ -144,7 +144,7 @@ class VotingScenario:
                 )
             )
             for step in ("submit", "second", "screen_in"):
-                journal.apply_transition(proposal, MACHINE, step, by=author, at=now)
+                audit_trail.apply_transition(proposal, MACHINE, step, by=author, at=now)
         return proposal
 
     @cached_state
@@ -155,7 +155,7 @@ class VotingScenario:
         with begin_write() as now:
             for proposal in proposals:
                 if proposal.state == "screened_in":
-                    journal.apply_transition(proposal, MACHINE, "begin", by=CLOCK_ACTOR, at=now)
+                    audit_trail.apply_transition(proposal, MACHINE, "begin", by=CLOCK_ACTOR, at=now)
 
     @cached_state
     def advance(self, proposals: Mapping[str, int], conditions: Sequence[str] = CONDITIONS) -> list[Proposal]:
@@ -164,7 +164,7 @@ class VotingScenario:
         self.deliberate(created)
         with begin_write() as now:
             for proposal in created:
-                journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+                audit_trail.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
             self.meet(created, conditions, now)
         self.disclose("D2", created)
         return created
@@ -180,11 +180,11 @@ class VotingScenario:
 
     def wait_for(self, kind: str, proposals: Sequence[Proposal]) -> None:
         """Advance until the notice of `kind` releases the proposals."""
-        row = notice_queries.newest(proposals[0].id, kind)
+        row = log_queries.newest(proposals[0].id, kind)
         assert row is not None
         assert row[0].gate_unconfirmed_at is not None
         self.to(row[0].gate_unconfirmed_at)
-        rows = [notice_queries.newest(p.id, kind) for p in proposals]
+        rows = [log_queries.newest(p.id, kind) for p in proposals]
         assert all(row and row[1].released_at for row in rows), f"{kind} was not let go"
 
     def meet(self, proposals: Iterable[Proposal], conditions: Sequence[str], now: datetime) -> None:
@@ -195,7 +195,7 @@ class VotingScenario:
     @cached_state
     def freeze(self) -> Round:
         """Advance past the D2 notice until a round is frozen, and return it."""
-        notice = notice_queries.of_cycle(self.cycle.id)[0]
+        notice = log_queries.of_cycle(self.cycle.id)[0]
         assert notice.gate_unconfirmed_at is not None
         self.to(notice.gate_unconfirmed_at)
         for _ in range(40):

@@ -14,17 +14,17 @@ from openpyxl.cell.text import InlineFont
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Column, Table, kinds, read, read_workbook
+from micro_projects.tables import Column, Table, cell_types, read, read_workbook
 from micro_projects.tables.delimited import decoded
 from micro_projects.tables.workbook import pasted
 
 PEOPLE = Table(
     (
-        Column("name", "姓名", kinds.NAME, required=True),
-        Column("number", "证件号码", kinds.IDENTITY, ("身份证号", "身份证"), required=True),
-        Column("phone", "电话", kinds.PHONE, ("手机",)),
-        Column("household", "户号", kinds.HOUSEHOLD, required=True),
-        Column("paid", "金额", kinds.AMOUNT),
+        Column("name", "姓名", cell_types.NAME, required=True),
+        Column("number", "证件号码", cell_types.IDENTITY, ("身份证号", "身份证"), required=True),
+        Column("phone", "电话", cell_types.PHONE, ("手机",)),
+        Column("household", "户号", cell_types.HOUSEHOLD, required=True),
+        Column("paid", "金额", cell_types.AMOUNT),
     )
 )
 LINES = "姓名,证件号码,电话,户号\n张莲,999999195603050121,13800000001,1-101\n李禾,999999198807210215,,1-102\n"
@@ -193,66 +193,66 @@ def test_pasted_tab_separated_rows_are_read():
 @pytest.mark.parametrize(
     ("kind", "cell", "value"),
     [
-        (kinds.IDENTITY, "９９９９９９ 19560305 0121", "999999195603050121"),
-        (kinds.IDENTITY, "'99999919560305005ｘ", "99999919560305005X"),
-        (kinds.IDENTITY, "A123456(7)", "A1234567"),
-        (kinds.PHONE, "138 0000 0051", "13800000051"),
-        (kinds.PHONE, 13800000051.0, "13800000051"),
-        (kinds.PHONE, "+86 138-0000-0051", "13800000051"),
-        (kinds.PHONE, "（0755）80000004", "0755-80000004"),
-        (kinds.PHONE, "0755－80000004", "0755-80000004"),
-        (kinds.PHONE, "无", ""),
-        (kinds.DAY, "2026/3/5", date(2026, 3, 5)),
-        (kinds.DAY, "２０２６年3月5日", date(2026, 3, 5)),
-        (kinds.DAY, "2026.3.5", date(2026, 3, 5)),
-        (kinds.DAY, 20260305.0, date(2026, 3, 5)),
-        (kinds.DAY, date(2026, 3, 5), date(2026, 3, 5)),
-        (kinds.day_or("长期"), "长期", None),
-        (kinds.AMOUNT, "￥1,200.00", Money(120000)),
-        (kinds.AMOUNT, "-1200.5元", Money(-120050)),
-        (kinds.AMOUNT, 1200.1, Money(120010)),
-        (kinds.AMOUNT, "1.2万元", Money(1200000)),
-        (kinds.WHOLE, "12.0", 12),
-        (kinds.HOUSEHOLD, "１－１０１", "1-101"),
-        (kinds.HOUSEHOLD, 101.0, "101"),
-        (kinds.NAME, "陈　一", "陈一"),
-        (kinds.NAME, "张莲（户主）", "张莲"),
-        (kinds.NAME, "𬱖一", "𬱖一"),
-        (kinds.ACCOUNT, "7559 0000 0000 0111 11", "755900000000011111"),
-        (kinds.YES_NO, "是", True),
-        (kinds.YES_NO, "0.0", False),
+        (cell_types.IDENTITY, "９９９９９９ 19560305 0121", "999999195603050121"),
+        (cell_types.IDENTITY, "'99999919560305005ｘ", "99999919560305005X"),
+        (cell_types.IDENTITY, "A123456(7)", "A1234567"),
+        (cell_types.PHONE, "138 0000 0051", "13800000051"),
+        (cell_types.PHONE, 13800000051.0, "13800000051"),
+        (cell_types.PHONE, "+86 138-0000-0051", "13800000051"),
+        (cell_types.PHONE, "（0755）80000004", "0755-80000004"),
+        (cell_types.PHONE, "0755－80000004", "0755-80000004"),
+        (cell_types.PHONE, "无", ""),
+        (cell_types.DAY, "2026/3/5", date(2026, 3, 5)),
+        (cell_types.DAY, "２０２６年3月5日", date(2026, 3, 5)),
+        (cell_types.DAY, "2026.3.5", date(2026, 3, 5)),
+        (cell_types.DAY, 20260305.0, date(2026, 3, 5)),
+        (cell_types.DAY, date(2026, 3, 5), date(2026, 3, 5)),
+        (cell_types.day_or("长期"), "长期", None),
+        (cell_types.AMOUNT, "￥1,200.00", Money(120000)),
+        (cell_types.AMOUNT, "-1200.5元", Money(-120050)),
+        (cell_types.AMOUNT, 1200.1, Money(120010)),
+        (cell_types.AMOUNT, "1.2万元", Money(1200000)),
+        (cell_types.WHOLE, "12.0", 12),
+        (cell_types.HOUSEHOLD, "１－１０１", "1-101"),
+        (cell_types.HOUSEHOLD, 101.0, "101"),
+        (cell_types.NAME, "陈　一", "陈一"),
+        (cell_types.NAME, "张莲（户主）", "张莲"),
+        (cell_types.NAME, "𬱖一", "𬱖一"),
+        (cell_types.ACCOUNT, "7559 0000 0000 0111 11", "755900000000011111"),
+        (cell_types.YES_NO, "是", True),
+        (cell_types.YES_NO, "0.0", False),
     ],
 )
 def test_cells_are_parsed_by_column_type(kind, cell, value):
-    assert kind.read(cell, kinds.ColumnFormat("")) == value
+    assert kind.read(cell, cell_types.ColumnFormat("")) == value
 
 
 @pytest.mark.parametrize(
     ("kind", "cell", "why"),
     [
-        (kinds.IDENTITY, "9.99999E+17", kinds.LOST),
-        (kinds.IDENTITY, 999999195603050121.0, kinds.LOST),
-        (kinds.IDENTITY, "999999197504010000", kinds.CUT),
-        (kinds.IDENTITY, "999999195603050122", kinds.WRONG_ID),
-        (kinds.IDENTITY, "ABOUT999999195603050121", kinds.NOT_ID),
-        (kinds.PHONE, "1.38E+10", kinds.LOST),
-        (kinds.PHONE, "13800000001/13800000002", kinds.TWO_PHONES),
-        (kinds.HOUSEHOLD, "1月10日", kinds.BECAME_DATE),
-        (kinds.HOUSEHOLD, "10-Jan", kinds.BECAME_DATE),
-        (kinds.HOUSEHOLD, date(2026, 1, 10), kinds.BECAME_DATE),
-        (kinds.DAY, "3/5/2026", kinds.WHICH_DAY),
-        (kinds.DAY, "46086", kinds.DAY_COUNT),
-        (kinds.DAY, "2026-02-30", kinds.NOT_DAY),
-        (kinds.AMOUNT, "10,00", kinds.NOT_AMOUNT),
-        (kinds.AMOUNT, "1.234", kinds.NOT_AMOUNT),
-        (kinds.WHOLE, date(2026, 3, 7), kinds.BECAME_DATE),
-        (kinds.NAME, "张莲（已迁出）", kinds.NAME_REMARK),
-        (kinds.ACCOUNT, "7.559E+17", kinds.LOST),
+        (cell_types.IDENTITY, "9.99999E+17", cell_types.LOST),
+        (cell_types.IDENTITY, 999999195603050121.0, cell_types.LOST),
+        (cell_types.IDENTITY, "999999197504010000", cell_types.CUT),
+        (cell_types.IDENTITY, "999999195603050122", cell_types.WRONG_ID),
+        (cell_types.IDENTITY, "ABOUT999999195603050121", cell_types.NOT_ID),
+        (cell_types.PHONE, "1.38E+10", cell_types.LOST),
+        (cell_types.PHONE, "13800000001/13800000002", cell_types.TWO_PHONES),
+        (cell_types.HOUSEHOLD, "1月10日", cell_types.BECAME_DATE),
+        (cell_types.HOUSEHOLD, "10-Jan", cell_types.BECAME_DATE),
+        (cell_types.HOUSEHOLD, date(2026, 1, 10), cell_types.BECAME_DATE),
+        (cell_types.DAY, "3/5/2026", cell_types.WHICH_DAY),
+        (cell_types.DAY, "46086", cell_types.DAY_COUNT),
+        (cell_types.DAY, "2026-02-30", cell_types.NOT_DAY),
+        (cell_types.AMOUNT, "10,00", cell_types.NOT_AMOUNT),
+        (cell_types.AMOUNT, "1.234", cell_types.NOT_AMOUNT),
+        (cell_types.WHOLE, date(2026, 3, 7), cell_types.BECAME_DATE),
+        (cell_types.NAME, "张莲（已迁出）", cell_types.NAME_REMARK),
+        (cell_types.ACCOUNT, "7.559E+17", cell_types.LOST),
     ],
 )
 def test_cells_mangled_by_spreadsheet_give_specific_errors(kind, cell, why):
-    with pytest.raises(kinds.CellError) as wrong:
-        kind.read(cell, kinds.ColumnFormat(""))
+    with pytest.raises(cell_types.CellError) as wrong:
+        kind.read(cell, cell_types.ColumnFormat(""))
     assert wrong.value.why == why
 
 

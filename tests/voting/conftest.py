@@ -12,7 +12,7 @@ from micro_projects.community.people.actions import hash_password
 from micro_projects.demo.founding import Founded, found
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.transactions import begin_write
-from support.kept import cached_state
+from support.state_cache import cached_state
 from support.voting import VotingScenario
 
 PASSWORD = "a password for tests only"

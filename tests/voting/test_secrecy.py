@@ -18,21 +18,21 @@ from sqlalchemy import event, insert, inspect, select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.ops import backup
-from micro_projects.voting import checks
-from micro_projects.voting.codes import printing as letter_printing
-from micro_projects.voting.keepers import words as keeper_words
-from micro_projects.voting.opening import actions as opening
+from micro_projects.voting import integrity
+from micro_projects.voting.codes import printing as code_printing
+from micro_projects.voting.decryption import actions as decryption_actions
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round
+from micro_projects.voting.trustees import mnemonics as trustee_mnemonics
 from micro_projects.web.transactions import begin_write
-from support import keepers
-from support.keepers import freeze_with_trustees, open_with_shares
+from support import trustees
+from support.trustees import freeze_with_trustees, open_with_shares
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.database_specific
@@ -51,7 +51,7 @@ def dump_tables(but: set[str] = frozenset()) -> dict[str, str]:
 def test_casting_stores_only_equal_length_ciphertexts(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     with begin_write() as now:  # from here on the story's acts are done here, not copied from another test
-        journal.write_audit_entry(CLOCK_ACTOR, "test.begins", None, now)
+        audit_trail.write_audit_entry(CLOCK_ACTOR, "test.begins", None, now)
     before = dump_tables({"sealed_ballot", "roll_mark", "journal"})
     voting.cast("resident01", a)
     voting.cast("resident02", a, b, c)
@@ -179,7 +179,7 @@ def test_no_file_contains_plaintext_choices_during_vote(
 ) -> None:
     caplog.set_level(logging.DEBUG)
     with begin_write() as now:  # from here on no state is kept: keeping one would empty the WAL
-        journal.write_audit_entry(CLOCK_ACTOR, "made.up", None, now)
+        audit_trail.write_audit_entry(CLOCK_ACTOR, "made.up", None, now)
     voting.cast_many([[voting.codes[n % 3]] for n in range(20)])
     voting.cast("resident01", *voting.codes)  # replaced, and the old one is overwritten
     backup.back_up(voting.app, tmp_path / "backup")
@@ -220,7 +220,7 @@ def test_pages_and_letters_say_who_can_open_the_ballots(
     story: VotingScenario, client, sign_in, has_keepers
 ) -> None:
     if has_keepers:
-        keepers.open_with_shares(keepers.freeze_with_trustees(story))
+        trustees.open_with_shares(trustees.freeze_with_trustees(story))
     else:
         story.open_cycle()
         story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -238,7 +238,7 @@ def test_pages_and_letters_say_who_can_open_the_ballots(
                 ("resident02", "recorded"),
             )
         ]
-        letter = " ".join(letter_printing._build_common_texts(story.round, story.clock.now())["notes"])
+        letter = " ".join(code_printing._build_common_texts(story.round, story.clock.now())["notes"])
     texts = [letter]
     for login, url in pages:
         sign_in(login)
@@ -274,11 +274,11 @@ def test_with_trustees_backup_and_key_folder_hold_no_key_material(
     assert not [file for file in (tmp_path / "keys" / "rounds").rglob("*") if file.is_file()]
     kept = b"".join(on_disk(tmp_path).values())
     for share in shares.values():
-        assert " ".join(keeper_words.words(share)).encode() not in kept
-    secret = keeper_words.combine(list(shares.values())[:2])
+        assert " ".join(trustee_mnemonics.words(share)).encode() not in kept
+    secret = trustee_mnemonics.combine(list(shares.values())[:2])
     assert secret not in kept
     with pytest.raises(ValueError, match="number of mnemonics"):
-        keeper_words.combine([shares["moderator"]])
+        trustee_mnemonics.combine([shares["moderator"]])
 
 
 @pytest.mark.postgres
@@ -298,13 +298,13 @@ def test_sealed_ballots_are_deleted_in_crash_safe_batches(voting: VotingScenario
     """After each of them the process may be lost: doctor finds nothing, and the next tick goes on."""
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 15 + [[b]] * 7)
-    monkeypatch.setattr(opening, "AT_ONCE", 5)
+    monkeypatch.setattr(decryption_actions, "AT_ONCE", 5)
     round_id, seen = voting.round.id, []
 
     def look(session) -> None:
         round_ = session.get_one(Round, round_id)
         seen.append((queries.sealed_count(round_id), round_.ballots, round_.opened_at is not None))
-        assert not [*checks.keys(), *checks.one_ballot(), *checks.roots(), *checks.reconciled()]
+        assert not [*integrity.keys(), *integrity.one_ballot(), *integrity.roots(), *integrity.reconciled()]
 
     event.listen(Session, "before_commit", look)
     try:

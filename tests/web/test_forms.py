@@ -10,13 +10,13 @@ from flask import render_template_string, request
 from wtforms import BooleanField, DateField, DateTimeLocalField, DecimalField, IntegerField
 from wtforms.validators import InputRequired, NumberRange, Optional
 
-from micro_projects.community.delivery.forms import PreferencesForm
+from micro_projects.community.messaging.forms import PreferencesForm
 from micro_projects.community.people.forms import GiveRole
 from micro_projects.deliberation.council.sessions.forms import Suggest
 from micro_projects.disclosure.forms import AssistedObjectionForm, EnterNumber
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
-from micro_projects.voting.keepers.forms import ReturnForm
+from micro_projects.voting.trustees.forms import ReturnForm
 from micro_projects.web.errors import NOT_FOUND, format_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, MoneyField, required

@@ -10,7 +10,7 @@ from sqlalchemy import delete, select
 
 from micro_projects.api.models import ApiToken
 from micro_projects.api.tokens import queries, rules
-from micro_projects.community.journal.actions import write_audit_entry
+from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import permit

@@ -16,9 +16,9 @@ from micro_projects.api.tokens import actions, rules
 from micro_projects.api.tokens.queries import find_by_secret, get_apps
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.schemas import Choice, Code, Flag, describe
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import actions as following
-from micro_projects.community.letters.queries import followed_subject
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.inbox.queries import followed_subject
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import build_problem
@@ -116,7 +116,7 @@ def get_me() -> Any:
 def set_following(body: dict[str, Any]) -> None:
     """Follow a record, or stop following it."""
     subject = _get_public_subject(body["kind"], body["code"])
-    change = following.follow if body["following"] else following.unfollow
+    change = inbox.follow if body["following"] else inbox.unfollow
     write_once(lambda at: change(get_actor(), subject, at))
 
 

@@ -17,7 +17,7 @@ from micro_projects.kernel.text import clean_line
 from micro_projects.voting.ballots.forms import WORD, BallotPageState, SubmittedBallot
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, rules
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -54,7 +54,7 @@ class VoterStatus(Schema):
 @v1.response(200, VoterStatus)
 def get_voter_status(code: str) -> Any:
     """Get whether the resident has voted, never how."""
-    return rounds.get_voter_status(rounds.round_or_404(code).id, get_actor().id)
+    return round_queries.get_voter_status(round_queries.round_or_404(code).id, get_actor().id)
 
 
 @v1.post("/rounds/<code>/ballot")
@@ -67,7 +67,7 @@ def cast_ballot(body: dict[str, Any], code: str) -> Any:
 
     To change a vote, use a new Idempotency-Key: choices are not stored with a key, so they cannot be compared.
     """
-    by, round_ = get_actor(), rounds.round_or_404(code)
+    by, round_ = get_actor(), round_queries.round_or_404(code)
     if body["points"] and round_.form != "points":
         reject_fields({"points": ["Only a points ballot takes points."]})
     ballot = Ballot(tuple(body["choices"]), tuple(body["points"]))

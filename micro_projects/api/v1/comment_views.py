@@ -16,13 +16,13 @@ from micro_projects.api.v1.paging import PageQuery, build_page, define_page, rea
 from micro_projects.api.v1.schemas import Choice, Created, PhotoUrl, build_url, describe, describe_text
 from micro_projects.api.v1.uploads import UploadId, load_photo
 from micro_projects.api.validation import as_submission, require_valid
-from micro_projects.deliberation.conduct import review_actions, review_queries
-from micro_projects.deliberation.conduct.forms import ReportForm
-from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.deliberation.discussion.comments import actions, rules
-from micro_projects.deliberation.discussion.comments import queries as comments
+from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.comments.forms import CommentOrQuestionForm, ReplyForm
-from micro_projects.deliberation.discussion.photos import queries as photos
+from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
+from micro_projects.deliberation.moderation import review_actions, review_queries
+from micro_projects.deliberation.moderation.forms import ReportForm
+from micro_projects.deliberation.moderation.rules import GROUNDS
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -70,7 +70,9 @@ class CommentReport(Schema):
 def list_comments(query: dict[str, Any], code: str) -> Any:
     """List a proposal's comments, newest first."""
     proposal = queries.get_public_proposal(code)
-    return _build_page(comments.threads(proposal.id, read_cursor(query), query["limit"] + 1, None), query)
+    return _build_page(
+        comment_queries.threads(proposal.id, read_cursor(query), query["limit"] + 1, None), query
+    )
 
 
 @v1.get("/proposals/<code>/comments/<comment>/replies")
@@ -79,14 +81,18 @@ def list_comments(query: dict[str, Any], code: str) -> Any:
 @v1.response(200, CommentPage)
 def list_replies(query: dict[str, Any], code: str, comment: str) -> Any:
     """List the replies to a comment, oldest first."""
-    parent = comments.by_token(comment, queries.get_public_proposal(code).id)
-    return _build_page(comments.thread(parent, read_cursor(query), query["limit"] + 1, None).replies, query)
+    parent = comment_queries.by_token(comment, queries.get_public_proposal(code).id)
+    return _build_page(
+        comment_queries.thread(parent, read_cursor(query), query["limit"] + 1, None).replies, query
+    )
 
 
-def _build_page(rows: Sequence[comments.DisplayedComment], query: dict[str, Any]) -> dict[str, Any]:
+def _build_page(rows: Sequence[comment_queries.DisplayedComment], query: dict[str, Any]) -> dict[str, Any]:
     """Return a page of comments as a visitor sees them."""
     visible = [row.comment.id for row in rows if row.texts]
-    tokens = {id_: file.token for (_kind, id_), file in photos.load_photos(visible, []).items()}
+    tokens = {
+        id_: file.token for (_kind, id_), file in discussion_photo_queries.load_photos(visible, []).items()
+    }
     items = [
         {
             "id": row.comment.id,
@@ -133,7 +139,7 @@ def post_comment(body: dict[str, Any], code: str) -> Any:
 def post_reply(body: dict[str, Any], code: str, comment: str) -> Any:
     """Reply to a comment."""
     proposal, form = queries.get_public_proposal(code), ReplyForm(**as_submission(body))
-    parent = comments.by_token(comment, proposal.id)
+    parent = comment_queries.by_token(comment, proposal.id)
     require_valid(form, public=["text"])
     reply = write_once(
         lambda at: queries.get_comment_code(
@@ -151,7 +157,9 @@ def post_reply(body: dict[str, Any], code: str, comment: str) -> Any:
 @v1.response(204)
 def report_comment(body: dict[str, Any], code: str, comment: str) -> None:
     """Report a comment to the moderators."""
-    comments.by_token(comment, queries.get_public_proposal(code).id)  # 404 unless it is this proposal's
+    comment_queries.by_token(
+        comment, queries.get_public_proposal(code).id
+    )  # 404 unless it is this proposal's
     form = ReportForm(**as_submission(body))
     require_valid(form)
 

@@ -11,7 +11,7 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import CommunityQuery, PageQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, PageUrl, StateLabel
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import rules
 from micro_projects.web.access import allow
@@ -73,8 +73,8 @@ def list_communities(query: dict[str, Any]) -> Any:
 @v1.response(200, CommunityDetail)
 def get_community(place: str) -> Any:
     """Get a community and its grids."""
-    community = places.community(place)
-    return _present_area(community) | {"grids": map(_present_area, places.grids(community.id))}
+    community = place_queries.community(place)
+    return _present_area(community) | {"grids": map(_present_area, place_queries.grids(community.id))}
 
 
 @v1.get("/batches")

@@ -15,9 +15,9 @@ from micro_projects.api.v1.schemas import Choice, Code, Created, Flag, PageUrl, 
 from micro_projects.api.validation import as_submission, require_valid
 from micro_projects.disclosure.forms import ObjectionForm
 from micro_projects.disclosure.log import models
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.kinds import KINDS
-from micro_projects.disclosure.notices import page_queries, showing
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.disclosure.objections import actions
 from micro_projects.disclosure.objections.views import offer_subjects, read_objection
 from micro_projects.web.access import allow
@@ -81,7 +81,7 @@ def get_notice(code: str) -> Any:
     """Get a notice and its content."""
     posted = page_queries.load_notice_page(code)
     return _present_notice(posted.notice, posted.entry, posted.place.code) | {
-        "subjects": notices.subjects(posted.notice.id),
+        "subjects": log_queries.subjects(posted.notice.id),
         "facts": page_queries.facts_of(page_queries.parts(posted.entry)),
     }
 
@@ -91,8 +91,8 @@ def _present_notice(notice: models.Notice, entry: models.LogEntry, community: st
     plain = {name: getattr(notice, name) for name in ("id", "code", "kind", "posted_at", "ends_at")}
     return plain | {
         "community": community,
-        "title": showing.title(notice),
-        "summary": showing.sentence(entry),
+        "title": display.title(notice),
+        "summary": display.sentence(entry),
     }
 
 
@@ -103,7 +103,7 @@ def _present_notice(notice: models.Notice, entry: models.LogEntry, community: st
 @v1.response(201, Created)
 def file_objection(body: dict[str, Any], code: str) -> Any:
     """Object to a notice. What the objection concerns is on hold until it is decided."""
-    notice = notices.notice(code)
+    notice = log_queries.notice(code)
     form = offer_subjects(
         ObjectionForm(**as_submission(body, shielded="y" if body["shielded"] else None)), notice
     )

@@ -14,9 +14,9 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.errors import reject_fields
 from micro_projects.api.v1.schemas import describe
 from micro_projects.api.v1.uploads import sign_upload
-from micro_projects.community.files import queries as files
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import rules
-from micro_projects.community.files.preparing import prepare_photo
+from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.files.views import build_file_response
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
@@ -62,7 +62,7 @@ def upload_photo(body: dict[str, Any]) -> Any:
 @v1.response(200, {"type": "string", "format": "binary"}, content_type="image/*")
 def get_photo(query: dict[str, Any], token: str) -> Response:
     """Download a public photo."""
-    file = files.openable(token, None)
+    file = file_queries.openable(token, None)
     require(file.is_photo, rules.NO_FILE)
     response = build_file_response(file, query["width"])
     response.headers["Cross-Origin-Resource-Policy"] = "cross-origin"  # apps show it in their own web views

@@ -16,10 +16,10 @@ from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, Flag, PhotoUrl, Reference, StateLabel, build_url, describe
 from micro_projects.api.validation import as_submission, require_valid, spell_boolean
 from micro_projects.execution.project import machine
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import answer_actions
-from micro_projects.supervision.evaluations import queries as evaluations
+from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.evaluations.forms import Answer
 from micro_projects.supervision.evaluations.rules import MARKS
 from micro_projects.web.access import allow
@@ -91,7 +91,7 @@ def get_project(code: str) -> Any:
     row = queries.require_one(queries.list_projects({"code": code}))
     if row["state"] == "imported":
         return row
-    latest = evaluations.newest(row["id"])
+    latest = evaluation_queries.newest(row["id"])
     row["evaluation_closes_at"] = latest.closes_at if latest and latest.closed_at is None else None
     return row | queries.load_progress(row["id"], row["place_id"], now())
 
@@ -103,7 +103,7 @@ def get_project(code: str) -> Any:
 @v1.response(204)
 def evaluate_project(body: dict[str, Any], code: str) -> None:
     """Evaluate a finished project, once and anonymously."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     form = Answer(
         **as_submission(body, solved=spell_boolean(body["solved"]), satisfaction=str(body["satisfaction"]))
     )

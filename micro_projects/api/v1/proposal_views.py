@@ -31,18 +31,18 @@ from micro_projects.api.v1.schemas import (
 )
 from micro_projects.api.v1.uploads import UploadId, load_photos
 from micro_projects.api.validation import as_submission, require_valid
-from micro_projects.community.letters.queries import list_follows
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.inbox.queries import list_follows
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require, require_found
-from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.locations.actions import set_point
+from micro_projects.proposals.locations.rules import Location
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.actions import add_photo
-from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import Location
-from micro_projects.proposals.proposal import actions, page_queries, rules, withheld
+from micro_projects.proposals.proposal import actions, page_queries, redacted_text, rules
 from micro_projects.proposals.proposal.forms import DraftForm
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
@@ -139,7 +139,7 @@ def get_proposal(code: str) -> Any:
     row = queries.require_one(queries.list_proposals({"code": code}), rules.NO_PROPOSAL)
     actor = get_actor() if has_scope("profile") else None
     page = page_queries.load_proposal_page(code, actor.rolls[0].entry_id if actor and actor.rolls else 0)
-    text = withheld.redact_version(require_found(page.version, rules.NO_PROPOSAL))
+    text = redacted_text.redact_version(require_found(page.version, rules.NO_PROPOSAL))
     if actor:
         follows = list_follows(row["id"], actor.id)
         row |= {"supported": page.seconded, "following": bool(follows) and follows[-1].stopped_at is None}
@@ -148,7 +148,7 @@ def get_proposal(code: str) -> Any:
         **row,
         "batch": page.cycle.code if page.proposal.number else None,
         "author": page.author,
-        "photos": [file.token for _id, file in photos.list_photos(row["id"])],
+        "photos": [file.token for _id, file in photo_queries.list_photos(row["id"])],
     }
 
 
@@ -193,7 +193,7 @@ def _choose_batch(body: dict[str, Any]) -> Cycle:
     if "batch" in body:
         return queries.get_batch(body["batch"])
     return require_found(
-        cycles.find_for_new_proposal(get_actor().rolls[0].place_id, now()), rules.CYCLE_CLOSED
+        cycle_queries.find_for_new_proposal(get_actor().rolls[0].place_id, now()), rules.CYCLE_CLOSED
     )
 
 

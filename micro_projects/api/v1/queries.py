@@ -10,20 +10,20 @@ from typing import Any
 from sqlalchemy import Select, literal, null, select, union_all
 
 from micro_projects.api.v1.paging import read_cursor
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.rules import NO_CYCLE
-from micro_projects.deliberation.conduct.queries import load_moderation_status
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.deliberation.moderation.queries import load_moderation_status
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, require_found
-from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL
@@ -59,7 +59,7 @@ def _select_subjects(model: Any, query: Query, *columns: Any) -> Statement:
 def _apply_filters(statement: Statement, table: Any, query: Query) -> Statement:
     """Apply the list's filters. Raises `Refused` (404) for an unknown community or batch."""
     if "community" in query:
-        statement = statement.where(table.place_id == places.community(query["community"]).id)
+        statement = statement.where(table.place_id == place_queries.community(query["community"]).id)
     if "batch" in query:
         statement = statement.where(table.cycle_id == get_batch(query["batch"]).id)
     for name in ("code", "state"):
@@ -100,7 +100,7 @@ def list_batches(query: Query) -> Rows:
 def list_proposals(query: Query) -> Rows:
     """Return a page of public proposals."""
     columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.version)
-    statement = _select_subjects(Proposal, query, *columns, photos.first(Proposal.id).label("photo"))
+    statement = _select_subjects(Proposal, query, *columns, photo_queries.first(Proposal.id).label("photo"))
     if "batch" in query:  # a pooled proposal belongs to no batch yet
         statement = statement.where(Proposal.number.is_not(None))
     if query.get("q"):
@@ -139,7 +139,7 @@ def list_notices(query: Query) -> Rows:
 
 def list_projects(query: Query) -> Rows:
     """Return a page of projects by descending code, including those known only from an imported ledger."""
-    photo, line = photos.first(Project.proposal_id).label("photo"), ImportedProject
+    photo, line = photo_queries.first(Project.proposal_id).label("photo"), ImportedProject
     native = _select_subjects(
         Project,
         query,

@@ -23,13 +23,13 @@ from micro_projects.api.v1.schemas import (
 )
 from micro_projects.api.v1.uploads import UploadId, load_photo
 from micro_projects.api.validation import as_submission, require_valid, spell_boolean
-from micro_projects.community.places import queries as places
-from micro_projects.execution.project import queries as projects
-from micro_projects.neighbourhood.lists import queries as lists
+from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.neighbourhood.duty_lists import queries as duty_list_queries
+from micro_projects.neighbourhood.problem_reports import actions as problem_report_actions
+from micro_projects.neighbourhood.problem_reports.forms import ProblemReportForm
 from micro_projects.neighbourhood.service_requests import actions, rules
 from micro_projects.neighbourhood.service_requests.forms import Report
-from micro_projects.neighbourhood.troubles import actions as troubles
-from micro_projects.neighbourhood.troubles.forms import ProblemReportForm
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -60,12 +60,12 @@ class ProjectReport(_Report):
 @v1.response(201, Created)
 def report_in_community(body: dict[str, Any], place: str) -> Any:
     """Report a problem in the neighbourhood."""
-    community = places.community(place)
+    community = place_queries.community(place)
     form = ProblemReportForm(
         signed_in=True,
         worker=False,
-        grids=places.grids(community.id),
-        duties=lists.duties(community.path),
+        grids=place_queries.grids(community.id),
+        duties=duty_list_queries.duties(community.path),
         **as_submission(body, dangerous=spell_boolean(body.get("dangerous"))),
     )
     require_valid(form, public=["text"])
@@ -75,7 +75,7 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
     def report(at: datetime) -> str:
         """Open the service request and return its code."""
         duty, photo = form.get_duty(), load_photo(body)
-        return troubles.report(
+        return problem_report_actions.report(
             get_actor(), community, form.text.data, at, duty=duty, spot=form.spot(), photo=photo
         ).code
 
@@ -90,7 +90,7 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
 @v1.response(201, Created)
 def report_on_project(body: dict[str, Any], code: str) -> Any:
     """Report a problem with a project."""
-    project, form = projects.project(code), Report(signed_in=True, worker=False, **as_submission(body))
+    project, form = project_queries.project(code), Report(signed_in=True, worker=False, **as_submission(body))
     require_valid(form, public=["text"])
 
     def report(at: datetime) -> str:

@@ -12,13 +12,13 @@ from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, PageUrl, PhotoUrl, Reference, describe
 from micro_projects.kernel.refusal import require
-from micro_projects.voting.ballots import queries as ballots
-from micro_projects.voting.keepers.queries import get_closing_time
+from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.reconciliation.queries import could_change
-from micro_projects.voting.results import noticed
-from micro_projects.voting.results import pages as results
+from micro_projects.voting.results import notice_queries
+from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import ballot_rules, pages, rules
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 
@@ -105,14 +105,14 @@ def list_rounds(query: dict[str, Any]) -> Any:
 @v1.response(200, RoundDetail)
 def get_round(code: str) -> Any:
     """Get a round's ballot and turnout."""
-    round_ = rounds.round_or_404(code)
+    round_ = round_queries.round_or_404(code)
     return queries.require_one(queries.list_rounds({"code": code})) | {
         "round": round_,
         "title": pages.title_of(round_),
         "state_label": pages.state_of(round_),
         "closes_at": get_closing_time(round_, now()),
-        "turnout": sum(rounds.turnout(round_.id).values()),
-        "options": ballots.lines(round_.id),
+        "turnout": sum(round_queries.turnout(round_.id).values()),
+        "options": ballot_queries.lines(round_.id),
     }
 
 
@@ -121,11 +121,11 @@ def get_round(code: str) -> Any:
 @v1.response(200, Result)
 def get_result(code: str) -> Any:
     """Get a round's result, once it is counted."""
-    round_ = rounds.round_or_404(code)
+    round_ = round_queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     result, redacted = (
-        results.build_result_page(round_),
-        "explanations" in noticed.load_result_notice(round_).withheld,
+        result_pages.build_result_page(round_),
+        "explanations" in notice_queries.load_result_notice(round_).withheld,
     )
     return {
         "adopted": round_.state == "adopted",

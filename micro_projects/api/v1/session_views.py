@@ -10,8 +10,8 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import CommunityQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, PageUrl, StateLabel, describe
-from micro_projects.deliberation.council.sessions import queries as sessions
-from micro_projects.deliberation.council.sessions import rules, wording
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.council.sessions import rules, stored_messages
 from micro_projects.web.access import allow
 
 
@@ -59,14 +59,14 @@ def list_sessions(query: dict[str, Any]) -> Any:
 def get_session(code: str) -> Any:
     """Get a session's agenda and published minutes."""
     row = queries.require_one(queries.list_sessions({"code": code}))
-    minutes = sessions.minutes(row["id"]) if row["state"] == "stood" else None
+    minutes = session_queries.minutes(row["id"]) if row["state"] == "stood" else None
     agenda = [
         {
             "number": item.number,
-            "title": wording.format_stored_message(item.title, item.title_facts),
+            "title": stored_messages.format_stored_message(item.title, item.title_facts),
             "subject": item.subject_code,
             "state": item.state,
         }
         for item in queries.list_agenda(row["id"])
     ]
-    return row | {"agenda": agenda, "minutes": wording.paragraphs_shown(minutes) if minutes else []}
+    return row | {"agenda": agenda, "minutes": stored_messages.paragraphs_shown(minutes) if minutes else []}

@@ -12,7 +12,7 @@ from marshmallow import fields
 
 from micro_projects.api.errors import reject_fields
 from micro_projects.api.v1.schemas import describe
-from micro_projects.community.files.preparing import StoredUpload
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.web.context import get_actor
 from micro_projects.web.preview import KEPT_SECONDS
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from contextlib import suppress
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import StoredUpload, discard, discard_on_failure, prepare
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.files.uploads import StoredUpload, discard, discard_on_failure, prepare
 from micro_projects.db.transactions import after_commit
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -57,7 +57,7 @@ def attach_file(
     db.session.add(row)
     db.session.flush()
     sha256 = prepared.sha256.hex()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "files.keep", ref, now, place=place_id, file=row.id, sha256=sha256, public=public
     )
     return row

@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 from flask import current_app
 
-from micro_projects.community.files import copying, queries, stores
+from micro_projects.community.files import queries, storage_backends, storage_copy
 from micro_projects.settings import WrongSetting
 
 
@@ -23,13 +23,16 @@ def copy(source: str, target: str) -> None:
     The server can stay running. Files already in TARGET are skipped.
     """
     settings = current_app.extensions["settings"]
-    source_store, target_store = stores.open_store(source, settings), stores.open_store(target, settings)
+    source_store, target_store = (
+        storage_backends.open_store(source, settings),
+        storage_backends.open_store(target, settings),
+    )
     if fault := source_store.fault() or target_store.fault():
         raise WrongSetting(fault)
     recorded = queries.list_recorded_files()
-    totals = copying.copy(source_store, target_store)
+    totals = storage_copy.copy(source_store, target_store)
     click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: the same on both sides")
-    copying.verify_recorded_files(recorded, target_store)
+    storage_copy.verify_recorded_files(recorded, target_store)
     click.echo(
         f"{len(recorded)} of them are named by the database: there, with the hashes they were uploaded with"
     )

@@ -1,4 +1,4 @@
-"""The sandboxed script that decodes one uploaded image; `decoding.py` starts it for each upload.
+"""The sandboxed script that decodes one uploaded image; `decoder_sandbox.py` starts it for each upload.
 
 It imports nothing from the application. It loads its libraries, drops its privileges, and only then reads the image
 from stdin. It writes one line of JSON followed by the JPEG files to stdout.

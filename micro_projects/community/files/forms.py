@@ -15,7 +15,7 @@ from wtforms import StringField
 from wtforms.utils import unset_value
 
 from micro_projects.community.files import rules, storage
-from micro_projects.community.files.preparing import (
+from micro_projects.community.files.uploads import (
     StoredUpload,
     discard,
     prepare,

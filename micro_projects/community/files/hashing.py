@@ -7,7 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.files import decoding, rules, storage
+from micro_projects.community.files import decoder_sandbox, rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job
@@ -34,7 +34,7 @@ def compute_hashes(due: Due) -> dict[str, str]:
 def _compute_hash(token: str) -> str:
     """Hash a stored photo in the sandbox; return "" if it is lost or damaged."""
     try:
-        return decoding.decode_photo(storage.read(token, str(rules.WIDTHS[0]))).perceptual_hash
+        return decoder_sandbox.decode_photo(storage.read(token, str(rules.WIDTHS[0]))).perceptual_hash
     except FileNotFoundError:
         return ""
     except Refused as refused:

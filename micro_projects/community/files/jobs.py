@@ -12,9 +12,9 @@ from datetime import datetime, timedelta
 
 from flask import current_app
 
+from micro_projects.community.audit_trail import queries as audit_trail_queries
 from micro_projects.community.files import queries, storage
 from micro_projects.community.files.hashing import HASH_PHOTOS
-from micro_projects.community.journal import queries as journal
 from micro_projects.db.transactions import after_commit
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.web.formatting import ZONE
@@ -49,7 +49,7 @@ def _list_orphaned_files(now: datetime) -> list[str]:
     Shortly after a restore, only the destroyed ones.
     """
     orphans = queries.left_over(_get_orphan_cutoff())
-    if orphans and journal.was_done("log.succeed", now - SPARED):
+    if orphans and audit_trail_queries.was_done("log.succeed", now - SPARED):
         return sorted(queries.destroyed().intersection(orphans))
     return orphans
 

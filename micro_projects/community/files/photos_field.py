@@ -11,7 +11,7 @@ from wtforms import MultipleFileField
 
 from micro_projects.community.files import storage
 from micro_projects.community.files.forms import PhotoField
-from micro_projects.community.files.preparing import StoredUpload, prepare_photo
+from micro_projects.community.files.uploads import StoredUpload, prepare_photo
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import clean_line
 from micro_projects.web import preview

@@ -9,8 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, func, null, select
 from sqlalchemy.orm import load_only
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.files import rules, storage
+from micro_projects.community.files import hookspecs, rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import list_ancestor_paths
@@ -67,7 +66,7 @@ def _select_with_sole_reader(token: str) -> Executable:
 def _select_sole_reader() -> ColumnElement[int]:
     """Return the SQL expression for a file's sole permitted reader; NULL if it is unrestricted."""
     return func.coalesce(
-        *(file_hooks.select_sole_file_reader(kind) for kind in file_hooks.select_sole_file_reader.kinds()),
+        *(hookspecs.select_sole_file_reader(kind) for kind in hookspecs.select_sole_file_reader.kinds()),
         null(),
     )
 
@@ -92,8 +91,8 @@ def _may_open(by: Actor, row: File) -> bool:
     """
     if by.holds(rules.READERS, row.path):
         return True
-    for kind in file_hooks.check_file_owner.kinds():
-        if (owns := file_hooks.check_file_owner(kind, by, row)) is not None:
+    for kind in hookspecs.check_file_owner.kinds():
+        if (owns := hookspecs.check_file_owner(kind, by, row)) is not None:
             return bool(owns)
     return row.by_id == by.person_id and not _was_uploaded_in_former_role(by, row)
 

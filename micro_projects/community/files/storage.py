@@ -10,7 +10,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.community.files import stores
+from micro_projects.community.files import storage_backends
 
 
 def new_token() -> str:
@@ -18,19 +18,19 @@ def new_token() -> str:
     return secrets.token_urlsafe(18)
 
 
-def store() -> stores.Store:
+def store() -> storage_backends.Store:
     """Return the STORAGE_URL backend, cached per process so that connections do not cross a fork."""
     key = f"storage of {os.getpid()}"
-    backend: stores.Store | None = current_app.extensions.get(key)
+    backend: storage_backends.Store | None = current_app.extensions.get(key)
     if backend is None:
         settings = current_app.extensions["settings"]
-        backend = current_app.extensions[key] = stores.open_store(settings.storage_url, settings)
+        backend = current_app.extensions[key] = storage_backends.open_store(settings.storage_url, settings)
     return backend
 
 
 def folder(token: str) -> Path:
     """Return a file's directory in local storage. Raises `ValueError` for a malformed token."""
-    return stores.Folder(Path(current_app.extensions["settings"].storage_url)).place(token)
+    return storage_backends.Folder(Path(current_app.extensions["settings"].storage_url)).place(token)
 
 
 def part(token: str, name: str) -> Path:

@@ -11,10 +11,9 @@ from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerifyMismatchError
 from sqlalchemy import delete, select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.people import office_queries, queries, rules, term_queries
-from micro_projects.community.people.activation import ending
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import hookspecs, office_queries, queries, rules, term_queries
+from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import (
     Account,
@@ -25,7 +24,7 @@ from micro_projects.community.people.models import (
     RollEntry,
     SignInAttempt,
 )
-from micro_projects.community.people.roll.clue_rules import part_of
+from micro_projects.community.people.roll.blind_index_rules import part_of
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.community.places.models import Place
@@ -96,7 +95,7 @@ def attempt_keys(login: str, address: str) -> list[bytes]:
 
 def record_sign_in(by: Actor, now: datetime) -> None:
     """Write the audit entry for a sign-in."""
-    journal.write_audit_entry(by, "people.sign_in", None, now)
+    audit_trail.write_audit_entry(by, "people.sign_in", None, now)
 
 
 def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -> None:
@@ -104,9 +103,9 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
     permit(by, "people.change_password", 0, "")
     account.password_hash = new_hash
     account.epoch += 1
-    ending.end_codes([account.person_id], now)
-    ending.end_wechat_link(account.person_id)
-    journal.write_audit_entry(by, "people.change_password", None, now)
+    revocation.end_codes([account.person_id], now)
+    revocation.end_wechat_link(account.person_id)
+    audit_trail.write_audit_entry(by, "people.change_password", None, now)
 
 
 def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **fields: str) -> Person:
@@ -136,7 +135,7 @@ def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **
                     blind_index=None if kind == "name" else vault.index(kind, value),
                 )
             )
-    journal.write_audit_entry(by, "people.add_person", None, now, person=person.id)
+    audit_trail.write_audit_entry(by, "people.add_person", None, now, person=person.id)
     return person
 
 
@@ -162,7 +161,7 @@ def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
     """
     if value == (queries.secret(person_id, kind) or ""):
         return
-    ending.end_sent([person_id], [kind], now)
+    revocation.end_sent([person_id], [kind], now)
     if value:
         keep_secret(person_id, kind, value)
     else:
@@ -196,8 +195,8 @@ def make_account(
     account = Account(person_id=person.id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
     if password_hash:
-        ending.end_codes([person.id], now)
-    journal.write_audit_entry(by, "people.add_account", None, now, on_behalf_of=person.id, place=place_id)
+        revocation.end_codes([person.id], now)
+    audit_trail.write_audit_entry(by, "people.add_account", None, now, on_behalf_of=person.id, place=place_id)
     return account
 
 
@@ -224,13 +223,13 @@ def force_password_reset(by: Actor, place: Place, account: Account, new_hash: st
     """Reset someone's password without a permission check, ending their sessions, codes and two-step verification."""
     account.password_hash = new_hash
     account.epoch += 1
-    ending.end_codes([account.person_id], now)
-    ending.end_wechat_link(account.person_id)
+    revocation.end_codes([account.person_id], now)
+    revocation.end_wechat_link(account.person_id)
     forget_two_step(account.person_id)  # this is also the recovery path for a lost phone
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id
     )
-    people_hooks.password_reset.emit(account.person_id, place, now)
+    hookspecs.password_reset.emit(account.person_id, place, now)
 
 
 def require_independent_signer(by: Actor, now: datetime) -> None:
@@ -267,9 +266,11 @@ def add_role_holding(
         person_id=person_id, role=role, place_id=place_id, from_on=from_on, until_on=until_on
     )
     db.session.add(holding)
-    ending.after_new_role(person_id, now)
-    journal.write_audit_entry(by, "people.give_role", None, now, person=person_id, role=role, place=place_id)
-    people_hooks.role_granted.emit(holding, now)
+    revocation.after_new_role(person_id, now)
+    audit_trail.write_audit_entry(
+        by, "people.give_role", None, now, person=person_id, role=role, place=place_id
+    )
+    hookspecs.role_granted.emit(holding, now)
     return holding
 
 
@@ -289,10 +290,10 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
         uncovered_day = office_queries.first_day_alone(holding, ends_on, before)
         require(uncovered_day is None, rules.LAST_ADMINISTRATOR, day=uncovered_day)
     holding.until_on = on
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id
     )
-    people_hooks.role_ended.emit(holding, now)
+    hookspecs.role_ended.emit(holding, now)
 
 
 def enrol(

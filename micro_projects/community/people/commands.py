@@ -13,26 +13,25 @@ import click
 
 from micro_projects import tables
 from micro_projects.community.people import (
-    account_file,
-    account_file_actions,
-    account_file_queries,
     actions,
+    merge_actions,
     queries,
+    staff_import,
+    staff_import_actions,
+    staff_import_queries,
 )
-from micro_projects.community.people import joining_actions as joining
-from micro_projects.community.people.account_file import RoleLine
-from micro_projects.community.people.activation import actions as activating
-from micro_projects.community.people.activation import printing
-from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import slip_pdf
 from micro_projects.community.people.activation.rules import AT_ONCE
-from micro_projects.community.people.checks import require_own_key
+from micro_projects.community.people.integrity import require_own_key
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
-from micro_projects.community.people.roll import comparing, renewal_actions, renewing
-from micro_projects.community.people.roll import file as roll_file
-from micro_projects.community.people.roll.chain import BatchedImport
+from micro_projects.community.people.roll import file_parser, import_actions, import_comparison, importer
+from micro_projects.community.people.roll.batched_import import BatchedImport
 from micro_projects.community.people.roll.comparison_rules import MOVED
-from micro_projects.community.people.roll.table import WITH_HOME
-from micro_projects.community.places import queries as places
+from micro_projects.community.people.roll.file_columns import WITH_HOME
+from micro_projects.community.people.staff_import import RoleLine
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -61,10 +60,10 @@ def roll() -> None:
 def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str]) -> None:
     """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
     require_own_key()
-    place = places.named(community)
+    place = place_queries.named(community)
     choices = read_command_choices(WITH_HOME, columns, place.code)
     with explain_refusal(WITH_HOME):
-        parsed = roll_file.read(place, _read_import_file(file), now(), choices)
+        parsed = file_parser.read(place, _read_import_file(file), now(), choices)
     assert parsed.shown and parsed.shown.asked
     questions = parsed.shown.asked
     _print_notes(parsed.shown.notes)
@@ -76,13 +75,13 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     if (
         whole
         and not choices.sheets
-        and (unread := roll_file.list_unread_rolls(_read_import_file(file), questions.layouts))
+        and (unread := file_parser.list_unread_rolls(_read_import_file(file), questions.layouts))
     ):
         raise click.UsageError(
             f"--whole would remove the people on unread sheets ({', '.join(unread)}): "
             f"import each sheet without --whole, or add --sheet '{questions.sheet}' if that is the whole roll"
         )
-    renewal = comparing.compare_with_roll(place, parsed.lines)
+    renewal = import_comparison.compare_with_roll(place, parsed.lines)
     stop_at_faults(renewal.comparison.faults, questions)
     _print_notes([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
@@ -92,11 +91,11 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
             bar.length = of
             bar.update(done - bar.pos)
 
-        prepared = renewing.run_import(
+        prepared = importer.run_import(
             CLOCK_ACTOR,
             place,
             parsed.lines,
-            renewal_actions.renew,
+            import_actions.renew,
             leave=whole,
             arrivals=lambda _: True,
             chain=BatchedImport(CLOCK_ACTOR, place, report=report_progress),
@@ -147,7 +146,7 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     lines, existing = _parse_staff_file(file, columns)
     if existing:
         click.echo(f"{len(existing)} lines are there already", err=True)
-    for name, (count, persons) in account_file.namesakes(lines).items():
+    for name, (count, persons) in staff_import.namesakes(lines).items():
         taken_for = "one person" if persons == 1 else f"{persons} people"
         _print_notes(
             [f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"]
@@ -161,7 +160,7 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
             (conflict for conflict in list_conflicts([""]) if conflict.first.person in imported), now()
         )
     )
-    waiting = codes.without_password(list(dict.fromkeys(person_ids)))
+    waiting = activation_queries.without_password(list(dict.fromkeys(person_ids)))
     if slips and waiting:
         _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
     elif waiting:
@@ -172,27 +171,27 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
 
 def _parse_staff_file(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
     """Parse a staff file, exiting on errors; return its lines, and the person id for each line already imported."""
-    table = account_file.TABLE
+    table = staff_import.TABLE
     choices = read_command_choices(table, columns)
     with explain_refusal(table):
         parsed = tables.read(tables.read_workbook(_read_import_file(file)), table, choices)
     place_ids = _load_place_ids()
-    grids = {place.id: place.parent_id or 0 for place in places.below([""]) if place.level == "grid"}
-    valid_lines, _ = account_file.read(parsed.rows, place_ids, frozenset(), grids)
-    existing = account_file_queries.find_existing_holders(valid_lines)
-    imported_logins = account_file_queries.own_logins(existing) - {
+    grids = {place.id: place.parent_id or 0 for place in place_queries.below([""]) if place.level == "grid"}
+    valid_lines, _ = staff_import.read(parsed.rows, place_ids, frozenset(), grids)
+    existing = staff_import_queries.find_existing_holders(valid_lines)
+    imported_logins = staff_import_queries.own_logins(existing) - {
         line.login for line in valid_lines if line not in existing
     }
     taken_logins = (
         queries.find_taken_logins([row.cells.get("login", "").lower() for row in parsed.rows])
         - imported_logins
     )
-    lines, faults = account_file.read(parsed.rows, place_ids, taken_logins, grids)
-    mismatched_numbers = account_file_queries.find_mismatched_id_numbers(
+    lines, faults = staff_import.read(parsed.rows, place_ids, taken_logins, grids)
+    mismatched_numbers = staff_import_queries.find_mismatched_id_numbers(
         [line for line in valid_lines if line not in existing]
     )
     faults += [
-        Fault(row.line, account_file.STRANGER, {})
+        Fault(row.line, staff_import.STRANGER, {})
         for row in parsed.rows
         if row.cells.get("national_id") in mismatched_numbers
     ]
@@ -209,11 +208,11 @@ def _import_staff_lines(
     """
     person_ids: list[int] = []
     heading = ["login,password"]
-    for batch in account_file.split_into_batches(lines):
+    for batch in staff_import.split_into_batches(lines):
         passwords = {line.login: _generate_password() for line in batch if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
         with begin_write() as at:
-            person_ids += account_file_actions.import_roles(CLOCK_ACTOR, batch, hashes, at, existing)
+            person_ids += staff_import_actions.import_roles(CLOCK_ACTOR, batch, hashes, at, existing)
         created_logins = queries.find_taken_logins(list(passwords))
         for login, password in passwords.items():
             if login in created_logins:
@@ -230,8 +229,8 @@ def _import_staff_lines(
 def print_slips(place: str, to: Path) -> None:
     """Write activation slips for the staff without an account in PLACE (name or code) and below it."""
     require_own_key()
-    area = places.named(place, "")
-    waiting = [official.person_id for official in codes.officials(area.path, now())]
+    area = place_queries.named(place, "")
+    waiting = [official.person_id for official in activation_queries.officials(area.path, now())]
     if not waiting:
         click.echo(f"everybody in office in {area.code} has an account", err=True)
         sys.exit(1)
@@ -245,15 +244,17 @@ def print_slips(place: str, to: Path) -> None:
 
 def _print_slips(place: Place, person_ids: list[int], target: Path) -> None:
     """Write the slips to an owner-only PDF file, and only then activate their codes."""
-    new_codes = activating.generate_codes(person_ids)
-    pdf = printing.slips(place, new_codes, now())
+    new_codes = activation_actions.generate_codes(person_ids)
+    pdf = slip_pdf.slips(place, new_codes, now())
     target.unlink(missing_ok=True)
     with os.fdopen(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
         file.write(pdf)
     code_items = list(new_codes.items())
     for start in range(0, len(code_items), AT_ONCE):
         with begin_write() as at:
-            activating.put_in_force(CLOCK_ACTOR, place.id, dict(code_items[start : start + AT_ONCE]), at)
+            activation_actions.put_in_force(
+                CLOCK_ACTOR, place.id, dict(code_items[start : start + AT_ONCE]), at
+            )
     click.echo(f"{len(new_codes)} slips in {target}: print them, hand them out, delete the file", err=True)
 
 
@@ -267,7 +268,7 @@ def join_people(kept: str, double: str) -> None:
     Check their identity documents first. KEPT should be the one who holds a role or has taken part in something.
     """
     with begin_write() as at:
-        round_codes = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
+        round_codes = merge_actions.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
     click.echo(f"{double} is {kept} now")
     _print_notes(
         [
@@ -319,7 +320,7 @@ def _read_import_file(file: Path) -> bytes:
 
 def _load_place_ids() -> dict[str, int]:
     """Return administrative area ids by code, and also by name where the name is unique."""
-    all_places = places.below([""])
+    all_places = place_queries.below([""])
     names = Counter(place.name for place in all_places)
     by_name = {place.name: place.id for place in all_places if names[place.name] == 1}
     return {place.code: place.id for place in all_places} | by_name

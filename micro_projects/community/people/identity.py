@@ -11,13 +11,13 @@ from sqlalchemy import exists, select
 
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation.queries import administered
-from micro_projects.community.people.alike import bare
+from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import PersonSecret
-from micro_projects.community.people.roll.clue_rules import part_of
+from micro_projects.community.people.roll.blind_index_rules import part_of
 from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.tables.kinds import compact, telephone
+from micro_projects.tables.cell_types import compact, telephone
 
 AT_ONCE = 500
 

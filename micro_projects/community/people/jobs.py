@@ -7,15 +7,15 @@ from datetime import datetime
 
 from sqlalchemy import select, true
 
-from micro_projects.community.journal.waiting import NOW, TODAY, any_of
+from micro_projects.community.audit_trail.time_placeholders import NOW, TODAY, any_of
+from micro_projects.community.people.data_retention import actions as data_retention_actions
+from micro_projects.community.people.data_retention import queries as data_retention_queries
+from micro_projects.community.people.data_retention import rules as data_retention_rules
 from micro_projects.community.people.models import PersonKey, RollEntry
-from micro_projects.community.people.own_data import actions as data_actions
-from micro_projects.community.people.own_data import queries as data_queries
-from micro_projects.community.people.own_data import rules as data_rules
 from micro_projects.community.people.requests.actions import lapse
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.rules import LAPSES
-from micro_projects.community.people.roll import clues, seen
+from micro_projects.community.people.roll import blind_index, change_detection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
@@ -33,19 +33,19 @@ def list_due_indexing(now: datetime) -> Iterator[Due]:
         yield Due(f"{first}:{now.isoformat()}", now)
 
 
-def prepare_blind_indexes(due: Due) -> clues.PreparedIndex:
+def prepare_blind_indexes(due: Due) -> blind_index.PreparedIndex:
     """Decrypt the next batch of roll entries and compute their blind indexes, before the write lock is taken."""
     query = select(RollEntry).where(_UNINDEXED).order_by(RollEntry.id).limit(AT_ONCE)
-    return clues.prepare(db.session.scalars(query).all())
+    return blind_index.prepare(db.session.scalars(query).all())
 
 
-def store_blind_indexes(due: Due, now: datetime, ready: clues.PreparedIndex) -> None:
+def store_blind_indexes(due: Due, now: datetime, ready: blind_index.PreparedIndex) -> None:
     """Store the prepared blind indexes.
 
     Raises `Refused`, to retry on the next pass, if an entry changed meanwhile.
     """
-    seen.require_same(ready.seen)
-    clues.put(ready)
+    change_detection.require_same(ready.seen)
+    blind_index.put(ready)
 
 
 _UNDECIDED = PersonRequest.decided_at.is_(None)
@@ -67,28 +67,36 @@ def lapse_request(due: Due, now: datetime) -> None:
 
 def list_due_erasures(now: datetime) -> Iterator[Due]:
     """Yield a due item for each person whose personal data has passed its retention period."""
-    cutoff = now - data_rules.KEPT
+    cutoff = now - data_retention_rules.KEPT
     day = cutoff.astimezone(ZONE).date()
-    for person_id, since in db.session.execute(data_queries.select_forgotten(cutoff, day).limit(AT_ONCE)):
+    for person_id, since in db.session.execute(
+        data_retention_queries.select_forgotten(cutoff, day).limit(AT_ONCE)
+    ):
         assert since is not None
-        yield Due(str(person_id), since + data_rules.KEPT)
-    for person_id in db.session.scalars(data_queries.select_forgotten_staff(day).distinct().limit(AT_ONCE)):
+        yield Due(str(person_id), since + data_retention_rules.KEPT)
+    for person_id in db.session.scalars(
+        data_retention_queries.select_forgotten_staff(day).distinct().limit(AT_ONCE)
+    ):
         yield Due(str(person_id), now)
 
 
 def forget(due: Due, now: datetime) -> None:
     """Erase the personal data of the person named by `due`, after rechecking that its retention period is over."""
-    cutoff = now - data_rules.KEPT
+    cutoff = now - data_retention_rules.KEPT
     day, is_person = cutoff.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
     require_due(
-        db.session.scalar(data_queries.select_forgotten(cutoff, day).where(is_person))
-        or db.session.scalar(data_queries.select_forgotten_staff(day).where(is_person))
+        db.session.scalar(data_retention_queries.select_forgotten(cutoff, day).where(is_person))
+        or db.session.scalar(data_retention_queries.select_forgotten_staff(day).where(is_person))
     )
-    data_actions.forget_person(CLOCK_ACTOR, int(due.key), now)
+    data_retention_actions.forget_person(CLOCK_ACTOR, int(due.key), now)
 
 
-_RESIDENTS = any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT))
-_STAFF = any_of(data_queries.select_forgotten_staff(TODAY - data_rules.KEPT))
+_RESIDENTS = any_of(
+    data_retention_queries.select_forgotten(
+        NOW - data_retention_rules.KEPT, TODAY - data_retention_rules.KEPT
+    )
+)
+_STAFF = any_of(data_retention_queries.select_forgotten_staff(TODAY - data_retention_rules.KEPT))
 JOBS = (
     Job(
         "roll.clues",

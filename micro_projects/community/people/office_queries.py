@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, func, select
 
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import SET_BY_OTHERS, TYPED_BY_OTHERS

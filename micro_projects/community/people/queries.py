@@ -21,8 +21,16 @@ from sqlalchemy import (
     union_all,
 )
 
-from micro_projects.community.journal.waiting import Day
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.audit_trail.time_placeholders import Day
+from micro_projects.community.people import hookspecs
+from micro_projects.community.people.encrypted_field_queries import (
+    has_two_step,
+    key_of,
+    person_with,
+    secret,
+    secrets,
+    vault,
+)
 from micro_projects.community.people.models import (
     Account,
     Person,
@@ -32,14 +40,6 @@ from micro_projects.community.people.models import (
     SignInAttempt,
 )
 from micro_projects.community.people.rules import NO_ENTRY, NO_HOLDING, NO_PERSON, typed_login
-from micro_projects.community.people.sealed_queries import (
-    has_two_step,
-    key_of,
-    person_with,
-    secret,
-    secrets,
-    vault,
-)
 from micro_projects.community.people.term_queries import RoleTerm as RoleTerm
 from micro_projects.community.people.term_queries import open_holding as open_holding
 from micro_projects.community.people.term_queries import terms_in as terms_in
@@ -116,7 +116,7 @@ def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
     person = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
         Person.id == person_id
     )
-    return union_all(person, roles, roll_entries, *people_hooks.extend_sign_in_query.emit(person_id))
+    return union_all(person, roles, roll_entries, *hookspecs.extend_sign_in_query.emit(person_id))
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]

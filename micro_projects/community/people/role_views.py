@@ -10,22 +10,22 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import actions, queries, rules, term_queries
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.alike import may_be_one_name
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.data_retention.actions import close_account_for, require_closable
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, match_people, person_for
-from micro_projects.community.people.invitations import actions as invitations
+from micro_projects.community.people.invitations import actions as invitation_actions
+from micro_projects.community.people.matching import may_be_one_name
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.own_data.actions import close_account_for, require_closable
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.kernel.text import disambiguate_names
-from micro_projects.tables import kinds
+from micro_projects.tables import cell_types
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
@@ -43,7 +43,9 @@ LEAST_DIGITS = 5
 def administration() -> Any:
     """List the areas that the user administers; grids are linked from their community's page."""
     paths = [holding.path for holding in get_actor().holdings if holding.role == "admin"]
-    return render_template("community/people/administration.html", places=places.below(paths, grids=False))
+    return render_template(
+        "community/people/administration.html", places=place_queries.below(paths, grids=False)
+    )
 
 
 @bp.get("/people/<place>")
@@ -68,12 +70,12 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
     return render_template(
         "community/people/place_roles.html",
         place=place,
-        grids=places.grids(place.id),
+        grids=place_queries.grids(place.id),
         terms=terms,
         roles=rules.ROLES,
         extra=forms.get("extra", {}),
-        sends=codes.open_channels(),
-        without=len(codes.own_officials(get_actor(), place.path, now())),
+        sends=activation_queries.open_channels(),
+        without=len(activation_queries.own_officials(get_actor(), place.path, now())),
         helped=_find_resettable_tokens(place, terms),
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **page_forms,
@@ -82,8 +84,11 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
 
 def _find_resettable_tokens(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
     """Return the person tokens of those role holders whose account access the current user may restore."""
-    people = codes.of_tokens([term.token for term in terms])
-    return {people[person_id] for person_id in codes.helped_by(get_actor(), place.path, list(people), now())}
+    people = activation_queries.of_tokens([term.token for term in terms])
+    return {
+        people[person_id]
+        for person_id in activation_queries.helped_by(get_actor(), place.path, list(people), now())
+    }
 
 
 @bp.post("/people/<place>/give")
@@ -117,11 +122,15 @@ def _find_or_create_holder(form: GiveRole, place: Place, at: datetime) -> int:
     if account is not None:
         return _require_matching_name(account.person_id, form.name.data or "")
     if form.name.data and not place.needs_id_number and not RESIDENT_ID.fullmatch(form.login.data):
-        newcomer = Newcomer(form.name.data, phone=kinds.compact(form.phone.data or ""))
-        return invitations.reserve_account(get_actor(), place, newcomer, form.login.data, at)
+        newcomer = Newcomer(form.name.data, phone=cell_types.compact(form.phone.data or ""))
+        return invitation_actions.reserve_account(get_actor(), place, newcomer, form.login.data, at)
     try:
-        number = kinds.IDENTITY.read(form.login.data, ColumnFormat(str(form.login.label.text), typed=True))
-        phone = kinds.PHONE.read(form.phone.data or "", ColumnFormat(str(form.phone.label.text), typed=True))
+        number = cell_types.IDENTITY.read(
+            form.login.data, ColumnFormat(str(form.login.label.text), typed=True)
+        )
+        phone = cell_types.PHONE.read(
+            form.phone.data or "", ColumnFormat(str(form.phone.label.text), typed=True)
+        )
     except CellError as error:
         raise Refused(rules.NO_ACCOUNT) from error
     identity = Newcomer(form.name.data or "", number, phone)
@@ -185,7 +194,7 @@ def _render_close_confirmation(place: Place, person_id: int) -> str:
         place=place,
         person=queries.persons([person_id])[0],
         theirs=db.session.get(Account, person_id),
-        were=codes.list_past_and_present_places(person_id),
+        were=activation_queries.list_past_and_present_places(person_id),
     )
 
 
@@ -194,7 +203,7 @@ def _find_person_id(login_or_number: str) -> int:
     if (account := queries.account(login_or_number)) is not None:
         return account.person_id
     try:
-        number = kinds.IDENTITY.read(login_or_number, ColumnFormat("", typed=True))
+        number = cell_types.IDENTITY.read(login_or_number, ColumnFormat("", typed=True))
     except CellError as error:
         raise Refused(rules.NO_ACCOUNT) from error
     return require_found(queries.person_with("national_id", number), rules.NO_ACCOUNT)
@@ -249,6 +258,6 @@ def _redirect_to_roles(place: Place) -> Any:
 
 def _get_permitted_place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (403) unless the user may grant roles there."""
-    place = places.place(code)
+    place = place_queries.place(code)
     require(may(get_actor(), "people.give_role", place.id, place.path), NOT_ALLOWED)
     return place

@@ -16,7 +16,7 @@ from micro_projects.community.people.sign_in.phone_queries import list_accounts_
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.tables.kinds import compact, telephone
+from micro_projects.tables.cell_types import compact, telephone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines

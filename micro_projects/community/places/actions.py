@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from sqlalchemy import extract, insert, literal, select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import hookspecs as place_hooks
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import hookspecs
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.db import bulk
 from micro_projects.extensions import db
@@ -49,7 +49,7 @@ def add_place(
     )
     db.session.add(place)
     db.session.flush()
-    journal.write_audit_entry(by, "places.add", None, now, place=place.id)
+    audit_trail.write_audit_entry(by, "places.add", None, now, place=place.id)
     return place
 
 
@@ -84,7 +84,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     )
     if previous_version is not None:
         _copy_unchanged_years(previous_version, version.id, years)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "places.import_calendar", None, now, version=version.id, years=sorted(years)
     )
     db.session.flush()
@@ -92,7 +92,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
         select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     ).first()
     if root is not None:
-        place_hooks.calendar_created.emit(root, now)
+        hookspecs.calendar_created.emit(root, now)
     return version
 
 

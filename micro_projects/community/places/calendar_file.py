@@ -9,24 +9,24 @@ from datetime import date
 from io import StringIO
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Column, Table, kinds
+from micro_projects.tables import Column, Table, cell_types
 from micro_projects.tables.rows import Fault, Row, escape_formula
 
 _WORKING_WORDS = "上班 1 班 补班 调休上班 工作日 是 yes true".split()  # zh only
 _HOLIDAY_WORDS = "放假 0 休 休息 休假 假 节假日 否 no false".split()  # zh only
 CALENDAR = Table(
     (
-        Column("date", "日期", kinds.DAY, "时间 年月日", required=True),
+        Column("date", "日期", cell_types.DAY, "时间 年月日", required=True),
         Column(
             "working",
             "上班",
-            kinds.choice(dict.fromkeys(_WORKING_WORDS, True) | dict.fromkeys(_HOLIDAY_WORDS, False)),
+            cell_types.choice(dict.fromkeys(_WORKING_WORDS, True) | dict.fromkeys(_HOLIDAY_WORDS, False)),
             "工作日 是否上班 上班或放假",
             required=True,
         ),
-        Column("name", "名称", kinds.TEXT, "节日 节日名称 说明"),
-        Column("source", "来源", kinds.TEXT, "依据 文件", required=True, may_be_empty=True),
-        Column("provisional", "暂定", kinds.YES_NO, "是否暂定"),
+        Column("name", "名称", cell_types.TEXT, "节日 节日名称 说明"),
+        Column("source", "来源", cell_types.TEXT, "依据 文件", required=True, may_be_empty=True),
+        Column("provisional", "暂定", cell_types.YES_NO, "是否暂定"),
     ),
     most=10_000,
 )

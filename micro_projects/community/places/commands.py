@@ -20,7 +20,7 @@ from micro_projects.community.places import (
 )
 from micro_projects.community.places.coordinates import SYSTEMS
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web import import_feedback as said
+from micro_projects.web import import_feedback
 from micro_projects.web.import_commands import explain_refusal, report_reading
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
@@ -38,7 +38,7 @@ def calendar() -> None:
 )
 @click.option("--check", is_flag=True, help="Show the changes without saving them.")
 @click.option("--year", type=click.IntRange(2020, 2199), help="The notice's year, if its text omits it.")
-@said.TOLD
+@import_feedback.TOLD
 def import_calendar(
     file: Path, whole_years: bool, check: bool, columns: Sequence[str], year: int | None = None
 ) -> None:
@@ -71,7 +71,7 @@ def import_calendar(
 def _read_table(book: tables.Workbook, columns: Sequence[str], *, remember: bool) -> list[calendar_file.Day]:
     """Parse a calendar table, printing its notes and exiting on errors."""
     table = calendar_file.CALENDAR
-    choices = said.read_command_choices(table, columns)
+    choices = import_feedback.read_command_choices(table, columns)
     with explain_refusal(table):
         parsed = tables.read(book, table, choices)
     days, faults = calendar_file.read(parsed.rows)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.map_rules import Map
 from micro_projects.community.places.models import Place, PlaceMap
@@ -38,5 +38,5 @@ def put_map(by: Actor, community: Place, map_: Map, now: datetime) -> PlaceMap:
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "places.import_map", None, now, place=community.id, edition=row.edition)
+    audit_trail.write_audit_entry(by, "places.import_map", None, now, place=community.id, edition=row.edition)
     return row

@@ -317,8 +317,8 @@ class _MapBuilder:
         return points
 
     def _positions(self, feature_number: int, coordinates: Any) -> tuple[Position, ...]:
-        """Validate the GeoJSON coordinates of feature number `feature_number`, counting them against the file's limit; return
-        them in millionths of a degree.
+        """Validate the GeoJSON coordinates of feature number `feature_number`, counting them against the file's
+        limit; return them in millionths of a degree.
         """
         self.left -= len(_require_list(feature_number, coordinates))
         require(self.left >= 0, TOO_MANY)

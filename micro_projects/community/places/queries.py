@@ -11,12 +11,12 @@ from zoneinfo import ZoneInfo
 
 from sqlalchemy import Executable, Select, func, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import calendar_rules, naming
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import calendar_rules, name_matching
 from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
-from micro_projects.community.places.naming import Key
+from micro_projects.community.places.name_matching import Key
 from micro_projects.db.expressions import in_or_below, starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
@@ -87,7 +87,7 @@ def named(typed: str, level: str = "community") -> Place:
     all_places = by_names()
     matches = [
         all_places[key]
-        for key in naming.match_areas(typed, {key: row.code for key, row in all_places.items()})
+        for key in name_matching.match_areas(typed, {key: row.code for key, row in all_places.items()})
     ]
     matches = [row for row in matches if level in ("", row.level)]
     require(len(matches) < 2, SEVERAL_PLACES, codes="、".join(row.code for row in matches))

@@ -97,7 +97,7 @@ def _render_preview(
 ) -> str:
     """Render a map beside the current one, with its file's coordinate `system` or the `question` about it."""
     return render_template(
-        "community/map_look.html",
+        "community/map_preview.html",
         question=question,
         system=SYSTEMS.get(system or ""),
         place=community,

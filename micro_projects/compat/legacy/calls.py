@@ -5,146 +5,146 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from micro_projects.community.delivery import hookspecs as delivery_hooks
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.places import hookspecs as place_hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.deliberation.council import hookspecs as council_hooks
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.messaging import hookspecs as messaging_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.places import hookspecs as place_hookspecs
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.deliberation.council import hookspecs as council_hookspecs
+from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.kernel.hooks import NO_KIND, Declaration
-from micro_projects.neighbourhood import hookspecs as neighbourhood_hooks
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
-from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.neighbourhood import hookspecs as neighbourhood_hookspecs
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hookspecs
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
+from micro_projects.voting import hookspecs as voting_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 
 Names = dict[str, tuple[Declaration[..., Any], str | None]]
 """Old name → the typed object, and the one kind it stands for (None if it takes the kind as an argument)."""
 
 HOOKS: Names = {
-    "desk": (web_hooks.list_desk_items, None),
-    "preview_page": (web_hooks.render_disclosure_preview, "disclosure"),
-    "interested": (journal_hooks.find_interested_people, None),
-    "interested_each": (journal_hooks.find_interested_people_in_bulk, None),
-    "send_codes": (people_hooks.send_activation_codes, "person"),
-    "send_phone_code": (people_hooks.send_phone_code, "person"),
-    "file_only_for": (file_hooks.select_sole_file_reader, None),
-    "owns_file": (file_hooks.check_file_owner, None),
-    "describe": (letter_hooks.describe_subjects, None),
-    "sentence_entered": (letter_hooks.select_logged_message, "project"),
-    "sentence_withheld": (letter_hooks.select_message_withheld, "project"),
-    "agenda_due": (cycle_hooks.list_due_motions, None),
-    "agenda_due_of": (cycle_hooks.list_due_motions_for_subject, None),
-    "motion_decided": (cycle_hooks.apply_motion_decision, None),
-    "pack_passed": (cycle_hooks.select_rule_pack_released, "cycle"),
-    "has_interest": (disclosure_hooks.select_has_interest, None),
-    "objection_upheld": (disclosure_hooks.apply_upheld_objection, None),
-    "objection_upheld_each": (disclosure_hooks.apply_upheld_objection_in_bulk, None),
-    "lot_wanted": (disclosure_hooks.select_lot_needed, None),
-    "goes_on_in": (disclosure_hooks.find_merge_target, None),
-    "waits_for": (disclosure_hooks.check_waits_for_notice, None),
-    "titles": (disclosure_hooks.get_proposal_titles, "proposal"),
-    "appealable": (disclosure_hooks.select_appealable_notices, "notice"),
-    "may_appeal": (disclosure_hooks.find_possible_appellants, "notice"),
-    "panel_members": (disclosure_hooks.list_council_members, "place"),
-    "site": (proposal_hooks.get_location, None),
-    "being_voted_on": (proposal_hooks.check_council_vote_running, "proposal"),
-    "decided_in_office": (proposal_hooks.check_decided_by_office, "proposal"),
-    "with_office": (proposal_hooks.select_office_deadline, "proposal"),
-    "minuted_elsewhere": (proposal_hooks.check_minuted_in_other_cycle, "proposal"),
-    "price": (proposal_hooks.get_estimated_price, "proposal"),
-    "legality": (proposal_hooks.get_legality_opinions, "proposal"),
-    "legality_rows": (proposal_hooks.select_legality_opinions, "proposal"),
-    "hearing_held": (proposal_hooks.find_completed_hearing, "proposal"),
-    "disclosed_facts": (proposal_hooks.get_deliberation_facts, "proposal"),
-    "resolved_hash": (proposal_hooks.get_voted_text_hash, "proposal"),
-    "resolved_cost": (proposal_hooks.get_voted_cost, "proposal"),
-    "price_guidance": (proposal_hooks.render_price_guidance, "proposal"),
-    "urgent_available": (proposal_hooks.get_urgent_budget, "cycle"),
-    "said": (conduct_hooks.get_contributions, None),
-    "photo_of": (conduct_hooks.get_contribution_photo, None),
-    "confided_to": (conduct_hooks.find_confidants, None),
-    "editions": (conduct_hooks.list_contribution_versions, None),
-    "card_words": (conduct_hooks.list_card_quotations, None),
-    "audit_covers": (conduct_hooks.check_audit_covers_place, "place"),
-    "arguments_card": (discussion_hooks.get_argument_cards, "proposal"),
-    "on_card": (discussion_hooks.find_comments_on_card, "comment"),
-    "hidden_on_card": (discussion_hooks.list_hidden_card_passages, "proposal"),
-    "opinion_group": (discussion_hooks.get_opinion_groups, "place"),
-    "motion_amounts": (council_hooks.get_motion_amounts, None),
-    "firms": (council_hooks.list_involved_firms, None),
-    "pool_available": (voting_hooks.get_round_budget, "cycle"),
-    "overshoot_available": (voting_hooks.get_allowed_overshoot, "cycle"),
-    "supervisors": (project_hooks.find_project_supervisors, "project"),
-    "supervised_by": (project_hooks.find_supervised_projects, "project"),
-    "finding_count": (project_hooks.select_defect_count, "project"),
-    "firm_defects": (project_hooks.count_contractor_defects, "contractor"),
-    "firm_solved": (project_hooks.count_contractor_evaluations, "contractor"),
-    "unmasked": (oversight_hooks.count_unmaskings, "place"),
-    "turn_address": (oversight_hooks.get_service_request_url, "matter"),
+    "desk": (web_hookspecs.list_desk_items, None),
+    "preview_page": (web_hookspecs.render_disclosure_preview, "disclosure"),
+    "interested": (audit_trail_hookspecs.find_interested_people, None),
+    "interested_each": (audit_trail_hookspecs.find_interested_people_in_bulk, None),
+    "send_codes": (people_hookspecs.send_activation_codes, "person"),
+    "send_phone_code": (people_hookspecs.send_phone_code, "person"),
+    "file_only_for": (file_hookspecs.select_sole_file_reader, None),
+    "owns_file": (file_hookspecs.check_file_owner, None),
+    "describe": (inbox_hookspecs.describe_subjects, None),
+    "sentence_entered": (inbox_hookspecs.select_logged_message, "project"),
+    "sentence_withheld": (inbox_hookspecs.select_message_withheld, "project"),
+    "agenda_due": (cycle_hookspecs.list_due_motions, None),
+    "agenda_due_of": (cycle_hookspecs.list_due_motions_for_subject, None),
+    "motion_decided": (cycle_hookspecs.apply_motion_decision, None),
+    "pack_passed": (cycle_hookspecs.select_rule_pack_released, "cycle"),
+    "has_interest": (disclosure_hookspecs.select_has_interest, None),
+    "objection_upheld": (disclosure_hookspecs.apply_upheld_objection, None),
+    "objection_upheld_each": (disclosure_hookspecs.apply_upheld_objection_in_bulk, None),
+    "lot_wanted": (disclosure_hookspecs.select_lot_needed, None),
+    "goes_on_in": (disclosure_hookspecs.find_merge_target, None),
+    "waits_for": (disclosure_hookspecs.check_waits_for_notice, None),
+    "titles": (disclosure_hookspecs.get_proposal_titles, "proposal"),
+    "appealable": (disclosure_hookspecs.select_appealable_notices, "notice"),
+    "may_appeal": (disclosure_hookspecs.find_possible_appellants, "notice"),
+    "panel_members": (disclosure_hookspecs.list_council_members, "place"),
+    "site": (proposal_hookspecs.get_location, None),
+    "being_voted_on": (proposal_hookspecs.check_council_vote_running, "proposal"),
+    "decided_in_office": (proposal_hookspecs.check_decided_by_office, "proposal"),
+    "with_office": (proposal_hookspecs.select_office_deadline, "proposal"),
+    "minuted_elsewhere": (proposal_hookspecs.check_minuted_in_other_cycle, "proposal"),
+    "price": (proposal_hookspecs.get_estimated_price, "proposal"),
+    "legality": (proposal_hookspecs.get_legality_opinions, "proposal"),
+    "legality_rows": (proposal_hookspecs.select_legality_opinions, "proposal"),
+    "hearing_held": (proposal_hookspecs.find_completed_hearing, "proposal"),
+    "disclosed_facts": (proposal_hookspecs.get_deliberation_facts, "proposal"),
+    "resolved_hash": (proposal_hookspecs.get_voted_text_hash, "proposal"),
+    "resolved_cost": (proposal_hookspecs.get_voted_cost, "proposal"),
+    "price_guidance": (proposal_hookspecs.render_price_guidance, "proposal"),
+    "urgent_available": (proposal_hookspecs.get_urgent_budget, "cycle"),
+    "said": (moderation_hookspecs.get_contributions, None),
+    "photo_of": (moderation_hookspecs.get_contribution_photo, None),
+    "confided_to": (moderation_hookspecs.find_confidants, None),
+    "editions": (moderation_hookspecs.list_contribution_versions, None),
+    "card_words": (moderation_hookspecs.list_card_quotations, None),
+    "audit_covers": (moderation_hookspecs.check_audit_covers_place, "place"),
+    "arguments_card": (discussion_hookspecs.get_argument_cards, "proposal"),
+    "on_card": (discussion_hookspecs.find_comments_on_card, "comment"),
+    "hidden_on_card": (discussion_hookspecs.list_hidden_card_passages, "proposal"),
+    "opinion_group": (discussion_hookspecs.get_opinion_groups, "place"),
+    "motion_amounts": (council_hookspecs.get_motion_amounts, None),
+    "firms": (council_hookspecs.list_involved_firms, None),
+    "pool_available": (voting_hookspecs.get_round_budget, "cycle"),
+    "overshoot_available": (voting_hookspecs.get_allowed_overshoot, "cycle"),
+    "supervisors": (execution_hookspecs.find_project_supervisors, "project"),
+    "supervised_by": (execution_hookspecs.find_supervised_projects, "project"),
+    "finding_count": (execution_hookspecs.select_defect_count, "project"),
+    "firm_defects": (execution_hookspecs.count_contractor_defects, "contractor"),
+    "firm_solved": (execution_hookspecs.count_contractor_evaluations, "contractor"),
+    "unmasked": (oversight_hookspecs.count_unmaskings, "place"),
+    "turn_address": (oversight_hookspecs.get_service_request_url, "matter"),
 }
 EVENTS: Names = {
-    "restored": (web_hooks.backup_restored, "place"),
-    "calendar_made": (place_hooks.calendar_created, "place"),
-    "letter": (people_hooks.notify_people, "person"),
-    "roll_drawn_up": (people_hooks.roll_created, "place"),
-    "role_given": (people_hooks.role_granted, "person"),
-    "role_ended": (people_hooks.role_ended, "person"),
-    "resident_mended": (people_hooks.resident_corrected, "person"),
-    "password_reset": (people_hooks.password_reset, "person"),
-    "signed_in": (people_hooks.extend_sign_in_query, "person"),
-    "acted_unnamed": (people_hooks.check_anonymous_activity, "person"),
-    "begins_at": (people_hooks.suggest_start_page, "person"),
-    "frozen_on": (people_hooks.list_frozen_roll_entries, "person"),
-    "cycle_opened": (cycle_hooks.cycle_opened, "cycle"),
-    "cycle_postponed": (cycle_hooks.cycle_postponed, "cycle"),
-    "cycle_ended": (cycle_hooks.cycle_ended, "cycle"),
-    "proposing_told": (cycle_hooks.proposing_announced, "cycle"),
-    "cycle_ending": (cycle_hooks.wind_up_cycle, "cycle"),
-    "cycle_unfinished": (cycle_hooks.check_cycle_unfinished, "cycle"),
-    "cycle_waits": (cycle_hooks.select_cycle_unfinished, "cycle"),
-    "disclosed": (disclosure_hooks.entry_disclosed, None),
-    "withheld": (disclosure_hooks.redaction_changed, "disclosure"),
-    "notice_posted": (disclosure_hooks.notice_posted, "notice"),
-    "gate_opened": (disclosure_hooks.notice_released, None),
-    "lot_drawn": (disclosure_hooks.lot_drawn, None),
-    "proposal_written": (proposal_hooks.proposal_text_changed, "proposal"),
-    "proposal_moved": (proposal_hooks.proposal_transitioned, "proposal"),
-    "proposals_moved": (proposal_hooks.proposals_transitioned, "proposal"),
-    "decisions_void": (proposal_hooks.decisions_voided, "proposal"),
-    "not_approvable": (proposal_hooks.proposals_disqualified, "proposal"),
-    "round_void": (proposal_hooks.result_objection_upheld, "proposal"),
-    "proposal_approved": (proposal_hooks.proposal_approved, "proposal"),
-    "proposal_refused": (proposal_hooks.proposal_refused, "proposal"),
-    "proposal_parts": (proposal_hooks.render_proposal_sections, "proposal"),
-    "proposal_life": (proposal_hooks.collect_proposal_history, "proposal"),
-    "proposal_cost": (proposal_hooks.collect_proposal_costs, "proposal"),
-    "minutes_stood": (discussion_hooks.minutes_finalized, "session"),
-    "round_frozen": (voting_hooks.round_frozen, "round"),
-    "round_voiding": (voting_hooks.round_voiding, "round"),
-    "round_voided": (voting_hooks.round_voided, "round"),
-    "result_adopted": (voting_hooks.result_adopted, "round"),
-    "marks_denied": (voting_hooks.vote_denied, "round"),
-    "project_funded": (project_hooks.project_funded, "project"),
-    "supervisor_silent": (project_hooks.supervisor_overdue, "project"),
-    "project_links": (project_hooks.collect_project_links, "project"),
-    "project_findings": (project_hooks.collect_project_findings, "project"),
-    "open_findings": (project_hooks.collect_open_findings, "project"),
-    "project_defects": (project_hooks.collect_project_defects, "project"),
-    "payment_holds": (project_hooks.collect_payment_holds, "project"),
-    "payment_parts": (project_hooks.render_payment_sections, "payment"),
-    "refund_parts": (project_hooks.render_refund_statuses, "project"),
-    "finding_raised": (oversight_hooks.finding_raised, "finding"),
-    "phone_tasks": (oversight_hooks.collect_phone_tasks, "person"),
-    "project_unsolved": (evaluation_hooks.project_judged_unsolved, "project"),
-    "list_published": (neighbourhood_hooks.list_published, "place"),
+    "restored": (web_hookspecs.backup_restored, "place"),
+    "calendar_made": (place_hookspecs.calendar_created, "place"),
+    "letter": (people_hookspecs.notify_people, "person"),
+    "roll_drawn_up": (people_hookspecs.roll_created, "place"),
+    "role_given": (people_hookspecs.role_granted, "person"),
+    "role_ended": (people_hookspecs.role_ended, "person"),
+    "resident_mended": (people_hookspecs.resident_corrected, "person"),
+    "password_reset": (people_hookspecs.password_reset, "person"),
+    "signed_in": (people_hookspecs.extend_sign_in_query, "person"),
+    "acted_unnamed": (people_hookspecs.check_anonymous_activity, "person"),
+    "begins_at": (people_hookspecs.suggest_start_page, "person"),
+    "frozen_on": (people_hookspecs.list_frozen_roll_entries, "person"),
+    "cycle_opened": (cycle_hookspecs.cycle_opened, "cycle"),
+    "cycle_postponed": (cycle_hookspecs.cycle_postponed, "cycle"),
+    "cycle_ended": (cycle_hookspecs.cycle_ended, "cycle"),
+    "proposing_told": (cycle_hookspecs.proposing_announced, "cycle"),
+    "cycle_ending": (cycle_hookspecs.wind_up_cycle, "cycle"),
+    "cycle_unfinished": (cycle_hookspecs.check_cycle_unfinished, "cycle"),
+    "cycle_waits": (cycle_hookspecs.select_cycle_unfinished, "cycle"),
+    "disclosed": (disclosure_hookspecs.entry_disclosed, None),
+    "withheld": (disclosure_hookspecs.redaction_changed, "disclosure"),
+    "notice_posted": (disclosure_hookspecs.notice_posted, "notice"),
+    "gate_opened": (disclosure_hookspecs.notice_released, None),
+    "lot_drawn": (disclosure_hookspecs.lot_drawn, None),
+    "proposal_written": (proposal_hookspecs.proposal_text_changed, "proposal"),
+    "proposal_moved": (proposal_hookspecs.proposal_transitioned, "proposal"),
+    "proposals_moved": (proposal_hookspecs.proposals_transitioned, "proposal"),
+    "decisions_void": (proposal_hookspecs.decisions_voided, "proposal"),
+    "not_approvable": (proposal_hookspecs.proposals_disqualified, "proposal"),
+    "round_void": (proposal_hookspecs.result_objection_upheld, "proposal"),
+    "proposal_approved": (proposal_hookspecs.proposal_approved, "proposal"),
+    "proposal_refused": (proposal_hookspecs.proposal_refused, "proposal"),
+    "proposal_parts": (proposal_hookspecs.render_proposal_sections, "proposal"),
+    "proposal_life": (proposal_hookspecs.collect_proposal_history, "proposal"),
+    "proposal_cost": (proposal_hookspecs.collect_proposal_costs, "proposal"),
+    "minutes_stood": (discussion_hookspecs.minutes_finalized, "session"),
+    "round_frozen": (voting_hookspecs.round_frozen, "round"),
+    "round_voiding": (voting_hookspecs.round_voiding, "round"),
+    "round_voided": (voting_hookspecs.round_voided, "round"),
+    "result_adopted": (voting_hookspecs.result_adopted, "round"),
+    "marks_denied": (voting_hookspecs.vote_denied, "round"),
+    "project_funded": (execution_hookspecs.project_funded, "project"),
+    "supervisor_silent": (execution_hookspecs.supervisor_overdue, "project"),
+    "project_links": (execution_hookspecs.collect_project_links, "project"),
+    "project_findings": (execution_hookspecs.collect_project_findings, "project"),
+    "open_findings": (execution_hookspecs.collect_open_findings, "project"),
+    "project_defects": (execution_hookspecs.collect_project_defects, "project"),
+    "payment_holds": (execution_hookspecs.collect_payment_holds, "project"),
+    "payment_parts": (execution_hookspecs.render_payment_sections, "payment"),
+    "refund_parts": (execution_hookspecs.render_refund_statuses, "project"),
+    "finding_raised": (oversight_hookspecs.finding_raised, "finding"),
+    "phone_tasks": (oversight_hookspecs.collect_phone_tasks, "person"),
+    "project_unsolved": (evaluation_hookspecs.project_judged_unsolved, "project"),
+    "list_published": (neighbourhood_hookspecs.list_published, "place"),
 }
 
 
@@ -202,7 +202,7 @@ def _find(names: Names, name: str, kind: str) -> tuple[Declaration[..., Any], st
 def _find_hook(name: str, kind: str) -> tuple[Declaration[..., Any], str]:
     """Return the typed hook and registration key for an old name and kind."""
     # An announcement may name any call as "kind.name", so that hook holds all the undeclared ones.
-    return _find(HOOKS, name, kind) or (delivery_hooks.find_excluded_recipients, f"{kind}.{name}")
+    return _find(HOOKS, name, kind) or (messaging_hookspecs.find_excluded_recipients, f"{kind}.{name}")
 
 
 class _SharedCalls(Calls):
@@ -233,7 +233,7 @@ class _SharedCalls(Calls):
         """Return the kinds that implement the hook `name`."""
         hook, only_kind = HOOKS.get(name, (None, None))
         declared = [only_kind or key for key in hook.functions] if hook else []
-        keys, suffix = delivery_hooks.find_excluded_recipients.kinds(), f".{name}"
+        keys, suffix = messaging_hookspecs.find_excluded_recipients.kinds(), f".{name}"
         return declared + [key.removesuffix(suffix) for key in keys if key.endswith(suffix)]
 
     def __call__(self, name: str, kind: str, *args: Any, **kwargs: Any) -> Any:

@@ -9,22 +9,22 @@ from typing import IO
 
 from sqlalchemy import select
 
-from micro_projects.community.files import decoding, rules
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.files import decoder_sandbox, rules
 from micro_projects.community.files.exif import NOTHING, ExifData, parse_tags
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import NOT_A_PHOTO
-from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries
-from micro_projects.community.people.account_file import TABLE
 from micro_projects.community.people.activation.message_actions import record_delivery
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules as request_rules
-from micro_projects.community.people.roll import comparing, renewal_actions, sealing
+from micro_projects.community.people.roll import import_actions, import_comparison, import_encryption
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.community.people.roll.file import ParsedRoll, read
+from micro_projects.community.people.roll.file_columns import ROLL
+from micro_projects.community.people.roll.file_parser import ParsedRoll, read
 from micro_projects.community.people.roll.rules import RollLine
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.staff_import import TABLE
 from micro_projects.community.places.calendar_rules import Period
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -40,7 +40,7 @@ from micro_projects.web.access import permit
 def told(stream: IO[bytes]) -> ExifData:
     """Return the EXIF details of the photo in `stream` (`NOTHING` if it is not a photo), and rewind the stream."""
     try:
-        return parse_tags(decoding.read_exif(stream.read(rules.MOST_BYTES)))
+        return parse_tags(decoder_sandbox.read_exif(stream.read(rules.MOST_BYTES)))
     except Refused:
         return NOTHING
     finally:
@@ -134,8 +134,10 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
     faults = already(lines, listed, place.id)
     if faults:
         raise Refused(roll_rules.WRONG_ROLL, count=len(faults))
-    ready = sealing.prepare_import(comparing.compare_with_roll(place, lines, by), leave=False, arrivals=False)
-    renewal_actions.renew(by, ready, now)
+    ready = import_encryption.prepare_import(
+        import_comparison.compare_with_roll(place, lines, by), leave=False, arrivals=False
+    )
+    import_actions.renew(by, ready, now)
     return len(lines)
 
 

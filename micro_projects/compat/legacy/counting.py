@@ -8,7 +8,7 @@ from typing import Any
 from micro_projects.voting.counting.equal_shares.engine import shares_of
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.file_count import as_json, count_file
-from micro_projects.voting.counting.standing import ScoredRound
+from micro_projects.voting.counting.rule_types import ScoredRound
 from micro_projects.voting.counting.tally import file_bytes
 
 # From voting.counting.equal_shares.method

@@ -13,12 +13,11 @@ from wtforms import DateField, SelectField, StringField, SubmitField, TextAreaFi
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.deliberation.conduct.models import HiddenReading
 from micro_projects.deliberation.council.motions.vote_effects import void_about_each
 from micro_projects.deliberation.council.recusals.actions import interests_in_each
-from micro_projects.deliberation.council.recusals.finding import ConflictSubject, grounds_of
+from micro_projects.deliberation.council.recusals.conflict_detection import ConflictSubject, grounds_of
 from micro_projects.deliberation.council.refusals import NO_SESSION
 from micro_projects.deliberation.council.seats.models import ByElection, CouncilSeat, Vacancy
 from micro_projects.deliberation.council.seats.queries import vacancies_in, waiting_in
@@ -40,6 +39,7 @@ from micro_projects.deliberation.discussion.comments.forms import CommentOrQuest
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.opinions.queries import blocked, held
+from micro_projects.deliberation.moderation.models import HiddenReading
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.models import Statement
 from micro_projects.extensions import db

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from flask import Flask
 
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import (
     carrying_out,
     meeting,
@@ -28,7 +28,7 @@ from micro_projects.demo.stations import (
     to_vote,
 )
 from micro_projects.demo.year import Year
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.context import now
 
 
@@ -38,15 +38,15 @@ def again(stage: Stage, year: int) -> Year:
     """
     found = Year(stage, year)
     with stage.app.app_context():
-        cycle = cycles.cycle(stage.cast.code, year)
-        found.codes = {one.code: _idea(one.code) for one in proposals.of_cycle(cycle.id)}
+        cycle = cycle_queries.cycle(stage.cast.code, year)
+        found.codes = {one.code: _idea(one.code) for one in proposal_queries.of_cycle(cycle.id)}
     return found
 
 
 def _idea(code: str) -> Idea:
     """Return the demo's scripted details (price, popularity) for a proposal, or minimal ones if a visitor wrote it."""
-    one = proposals.by_code(code)
-    text = proposals.text_of(proposals.version(one.id, one.version))
+    one = proposal_queries.by_code(code)
+    text = proposal_queries.text_of(proposal_queries.version(one.id, one.version))
     price = max(text.estimate.fen // 100, 1)
     return KNOWN.get(text.title) or Idea(text.title, "", "", "", "", "works", price, price)
 
@@ -54,7 +54,7 @@ def _idea(code: str) -> Idea:
 def standing(app: Flask, of: Cast, year: int) -> str:
     """Return the phase that the first batch of a demo community's year has reached."""
     with app.app_context():
-        return phases.locate_batch(cycles.cycle(of.code, year), now()).phase
+        return phases.locate_batch(cycle_queries.cycle(of.code, year), now()).phase
 
 
 def to_council_notice(year: Year) -> None:

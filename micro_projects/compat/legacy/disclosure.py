@@ -8,16 +8,16 @@ from typing import Any
 
 from sqlalchemy import or_, select
 
-from micro_projects.cycles import pack_table
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.disclosure.log.drawing import compute_order
+from micro_projects.cycles.ruleset import display
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.log.draw_completion import compute_order
 from micro_projects.disclosure.log.models import Log, LogEntry, RandomDraw
 from micro_projects.disclosure.notices.page_queries import with_nodes
 from micro_projects.disclosure.objections.holds import of_subject, render_holds
-from micro_projects.disclosure.sheets.queries import newest
+from micro_projects.disclosure.printouts.queries import newest
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.lot import Draw
+from micro_projects.kernel.random_draw import Draw
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tlog import merkle
 
@@ -27,7 +27,7 @@ def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
     empty if it has none.
     """
     pack = facts.get("pack")
-    return pack_table.lines(Ruleset.said(pack), frozenset(pack)) if pack else []
+    return display.lines(Ruleset.said(pack), frozenset(pack)) if pack else []
 
 
 # From disclosure.log.drawing

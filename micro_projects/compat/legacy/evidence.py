@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from micro_projects.disclosure.facts.view import FactBlock
+from micro_projects.disclosure.facts.layout import FactBlock
 from micro_projects.kernel.money import Money
 
 QUIET = ("calendar.", "people.", "roll.", "log.", "uptime.")

@@ -1,16 +1,16 @@
-"""Former definitions of `micro_projects.front`."""
+"""Former definitions of `micro_projects.portal`."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
-from micro_projects.front.indexing import project_funded
-from micro_projects.front.models import SearchEntry
-from micro_projects.front.search_queries import search_any
 from micro_projects.kernel.actor import Actor
+from micro_projects.portal.models import SearchEntry
+from micro_projects.portal.search_index import project_funded
+from micro_projects.portal.search_queries import search_any
 from micro_projects.proposals.proposal.models import Proposal
 
 # From front.indexing
@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal.models import Proposal
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
     """Index the project of an approved proposal."""
     db.session.flush()
-    project_funded(projects.project(proposal.code), by, now)
+    project_funded(project_queries.project(proposal.code), by, now)
 
 
 # From front.search_queries

@@ -1,4 +1,4 @@
-"""Opening a picture in the calling process. The application itself uses `community.files.decoding`."""
+"""Opening a picture in the calling process. The application itself uses `community.files.decoder_sandbox`."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.neighbourhood.service_requests.clock_actions import note_all_overdue
+from micro_projects.neighbourhood.service_requests.deadline_actions import note_all_overdue
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.queries import reported_by
 

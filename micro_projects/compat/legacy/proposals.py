@@ -16,7 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.due_queries import WaitingProposal, approvals
 from micro_projects.proposals.listing.queries import select_counts
-from micro_projects.proposals.proposal import owed_queries
+from micro_projects.proposals.proposal import outstanding_queries
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.page_queries import newest_and_stopped
 
@@ -85,7 +85,7 @@ _counts = built_once(select_counts)
 
 def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
     """Return the selected proposals under an area path whose approval was disclosed as overdue."""
-    return owed_queries.load_outstanding(path, now).approvals
+    return outstanding_queries.load_outstanding(path, now).approvals
 
 
 # From proposals.proposal.queries

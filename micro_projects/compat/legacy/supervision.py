@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.refusal import require_found as refusal_found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags import rules as flag_rules
+from micro_projects.supervision.audits.flags.catalogue import Flag, evaluate_flags
 from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
 from micro_projects.supervision.audits.flags.queries import (
     LastMinute,
@@ -22,7 +23,6 @@ from micro_projects.supervision.audits.flags.queries import (
     list_notice_postings,
     load_projects_and_contracts,
 )
-from micro_projects.supervision.audits.flags.shown import Flag, evaluate_flags
 from micro_projects.supervision.audits.models import AuditSample
 from micro_projects.web.forms import Form
 

@@ -9,23 +9,23 @@ from pathlib import Path
 from sqlalchemy import select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.voting.counting.file_count import FileCount
-from micro_projects.voting.entry.table import BALLOTS, table
-from micro_projects.voting.opening import actions as count_actions
-from micro_projects.voting.opening.import_actions import (
+from micro_projects.voting.decryption import actions as decryption_actions
+from micro_projects.voting.double_entry.table import BALLOTS, table
+from micro_projects.voting.paper.models import PaperEntry, PaperSerial, PaperStub
+from micro_projects.voting.round_import.actions import (
     PreparedImport,
     begin,
     prepare_import,
     publish_import,
     read,
 )
-from micro_projects.voting.paper.models import PaperEntry, PaperSerial, PaperStub
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import select_to_vote
 from micro_projects.voting.rounds.record_content import Content
@@ -98,7 +98,7 @@ def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> 
 
     Raises `Refused` if the file cannot be read or counted, or has an amount with fractions of a fen.
     """
-    return bring_in(by, places.place(community), read(path), now)
+    return bring_in(by, place_queries.place(community), read(path), now)
 
 
 def bring_in(
@@ -112,9 +112,9 @@ def bring_in(
     found = found or prepare_import(counted)
     round_ = begin(place, counted, now)
     ballots = [Content(ballot) for ballot, times in counted.file.ballots for _ in range(times)]
-    count_actions.keep_records(round_, ballots)
-    count_actions.keep_result(round_, found.counted, found.explanations)
-    count_actions.check(round_)
+    decryption_actions.keep_records(round_, ballots)
+    decryption_actions.keep_result(round_, found.counted, found.explanations)
+    decryption_actions.check(round_)
     publish_import(by, round_, counted, now)
     return round_
 

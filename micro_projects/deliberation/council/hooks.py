@@ -9,32 +9,32 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.journal.models import IsSubject, SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.audit_trail.models import IsSubject, SubjectRow
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
-from micro_projects.deliberation.council.desk import list_tasks
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
-from micro_projects.deliberation.council.paper.queries import may_open_scan
-from micro_projects.deliberation.council.seats import desk as seat_desk
+from micro_projects.deliberation.council.paper_records.queries import may_open_scan
+from micro_projects.deliberation.council.seats import tasks as seat_tasks
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.deliberation.council.tasks import list_tasks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.context import now as door_now
 from micro_projects.web.formatting import ZONE
 
@@ -127,27 +127,29 @@ def is_draw_needed() -> ColumnElement[bool]:
 
 
 BINDINGS = (
-    file_hooks.check_file_owner.bind("session", may_open_scan),
-    disclosure_hooks.select_lot_needed.bind(LOT_PURPOSE, is_draw_needed),
-    letter_hooks.describe_subjects.bind("session", describe),
-    journal_hooks.find_interested_people.bind("session", interested),
-    disclosure_hooks.list_council_members.bind(panel_members),
-    proposal_hooks.check_council_vote_running.bind(being_voted_on),
-    proposal_hooks.check_decided_by_office.bind(decided_in_office),
-    proposal_hooks.select_office_deadline.bind(select_with_office),
-    proposal_hooks.check_minuted_in_other_cycle.bind(minuted_elsewhere),
-    disclosure_hooks.apply_upheld_objection.bind("session", objection_upheld),
-    web_hooks.list_desk_items.bind("council", list_tasks),
-    web_hooks.list_desk_items.bind("council_seats", seat_desk.list_tasks),
-    cycle_hooks.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),
-    cycle_hooks.apply_motion_decision.bind(committee_rules.SET, committee_actions.apply_establishment_vote),
-    cycle_hooks.list_due_motions.bind(committee_rules.REPORT, committee_actions.report_due),
-    cycle_hooks.apply_motion_decision.bind(committee_rules.REPORT, committee_actions.report_decided),
-    letter_hooks.describe_subjects.bind("standing_committee", committee_described),
-    journal_hooks.find_interested_people.bind("standing_committee", interested),
-    disclosure_hooks.lot_drawn.bind(LOT_PURPOSE, minutes_actions.signers_drawn),
-    proposal_hooks.proposals_transitioned.bind(proposals_moved),
-    proposal_hooks.decisions_voided.bind(decisions_void),
-    people_hooks.role_granted.bind(actions.members_changed),
-    people_hooks.role_ended.bind(actions.members_changed),
+    file_hookspecs.check_file_owner.bind("session", may_open_scan),
+    disclosure_hookspecs.select_lot_needed.bind(LOT_PURPOSE, is_draw_needed),
+    inbox_hookspecs.describe_subjects.bind("session", describe),
+    audit_trail_hookspecs.find_interested_people.bind("session", interested),
+    disclosure_hookspecs.list_council_members.bind(panel_members),
+    proposal_hookspecs.check_council_vote_running.bind(being_voted_on),
+    proposal_hookspecs.check_decided_by_office.bind(decided_in_office),
+    proposal_hookspecs.select_office_deadline.bind(select_with_office),
+    proposal_hookspecs.check_minuted_in_other_cycle.bind(minuted_elsewhere),
+    disclosure_hookspecs.apply_upheld_objection.bind("session", objection_upheld),
+    web_hookspecs.list_desk_items.bind("council", list_tasks),
+    web_hookspecs.list_desk_items.bind("council_seats", seat_tasks.list_tasks),
+    cycle_hookspecs.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),
+    cycle_hookspecs.apply_motion_decision.bind(
+        committee_rules.SET, committee_actions.apply_establishment_vote
+    ),
+    cycle_hookspecs.list_due_motions.bind(committee_rules.REPORT, committee_actions.report_due),
+    cycle_hookspecs.apply_motion_decision.bind(committee_rules.REPORT, committee_actions.report_decided),
+    inbox_hookspecs.describe_subjects.bind("standing_committee", committee_described),
+    audit_trail_hookspecs.find_interested_people.bind("standing_committee", interested),
+    disclosure_hookspecs.lot_drawn.bind(LOT_PURPOSE, minutes_actions.signers_drawn),
+    proposal_hookspecs.proposals_transitioned.bind(proposals_moved),
+    proposal_hookspecs.decisions_voided.bind(decisions_void),
+    people_hookspecs.role_granted.bind(actions.members_changed),
+    people_hookspecs.role_ended.bind(actions.members_changed),
 )

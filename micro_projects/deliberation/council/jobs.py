@@ -8,14 +8,14 @@ from datetime import datetime, timedelta
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
-from micro_projects.deliberation.council.paper.queries import find_record
-from micro_projects.deliberation.council.paper.rules import TIME_TO_RECORD
-from micro_projects.deliberation.council.requirements import actions as requirement_actions
-from micro_projects.deliberation.council.requirements.models import Petition
+from micro_projects.deliberation.council.paper_records.queries import find_record
+from micro_projects.deliberation.council.paper_records.rules import TIME_TO_RECORD
+from micro_projects.deliberation.council.petitions import actions as petition_actions
+from micro_projects.deliberation.council.petitions.models import Petition
 from micro_projects.deliberation.council.seats import jobs as seat_jobs
-from micro_projects.deliberation.council.secret_votes import keys as secret_keys
-from micro_projects.deliberation.council.secret_votes import queries as secret_queries
-from micro_projects.deliberation.council.sessions import actions, queries, requirement_queries, rules
+from micro_projects.deliberation.council.secret_votes import keys as secret_vote_keys
+from micro_projects.deliberation.council.secret_votes import queries as secret_vote_queries
+from micro_projects.deliberation.council.sessions import actions, petition_queries, queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
@@ -76,7 +76,7 @@ def minutes_deadline(due: Due, now: datetime) -> None:
 
 def overdue(now: datetime) -> Iterator[Due]:
     """Yield a job for each successful petition whose session was not convened in time."""
-    for requirement in requirement_queries.requirements_overdue(now):
+    for requirement in petition_queries.requirements_overdue(now):
         assert requirement.due_at is not None
         yield Due(str(requirement.id), requirement.due_at)
 
@@ -85,12 +85,12 @@ def disclose_overdue(due: Due, now: datetime) -> None:
     """Publish that the session required by the petition named by `due` was not convened in time."""
     requirement = db.session.get_one(Petition, int(due.key))
     require_due(requirement.state == "reached")
-    requirement_actions.overdue(CLOCK_ACTOR, requirement, now)
+    petition_actions.overdue(CLOCK_ACTOR, requirement, now)
 
 
 def unsupported(now: datetime) -> Iterator[Due]:
     """Yield a job for each petition to convene a session that did not collect enough signatures in time."""
-    for requirement in requirement_queries.requirements_open(now - rules.COLLECTING):
+    for requirement in petition_queries.requirements_open(now - rules.COLLECTING):
         yield Due(str(requirement.id), requirement.started_at + rules.COLLECTING)
 
 
@@ -98,14 +98,14 @@ def lapse(due: Due, now: datetime) -> None:
     """Mark the petition for a council session named by `due` as lapsed, because it collected too few signatures in
     time.
     """
-    requirement_actions.lapse(CLOCK_ACTOR, db.session.get_one(Petition, int(due.key)), now)
+    petition_actions.lapse(CLOCK_ACTOR, db.session.get_one(Petition, int(due.key)), now)
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
     """Yield a job for each key file left behind by a finished secret vote, for example after a power failure."""
-    if secret_keys.pairs().empty():
+    if secret_vote_keys.pairs().empty():
         return
-    for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
+    for file in secret_vote_keys.pairs().left_behind(secret_vote_queries.public_keys()):
         yield Due(file.name, now)
 
 
@@ -114,7 +114,7 @@ def destroy_key(due: Due, now: datetime) -> None:
 
     It is checked again under the write lock, because a vote being called writes its key before it commits.
     """
-    for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
+    for file in secret_vote_keys.pairs().left_behind(secret_vote_queries.public_keys()):
         if file.name == due.key:
             atomic_file.shred(file)
 

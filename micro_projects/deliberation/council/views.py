@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page, sessions_page
 from micro_projects.web.access import allow
@@ -14,7 +14,7 @@ from micro_projects.web.access import allow
 @allow("session.read")
 def sessions(place: str) -> Any:
     """Show a community's council sessions and its petitions to convene one."""
-    return sessions_page(places.community(place))
+    return sessions_page(place_queries.community(place))
 
 
 @bp.get("/sessions/<code>")

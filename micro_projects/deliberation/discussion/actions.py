@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import queries, rules
+from micro_projects.deliberation.discussion.contributions import clean_contribution
 from micro_projects.deliberation.discussion.models import AgendaOpinion
-from micro_projects.deliberation.discussion.speaking import clean_contribution
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -31,10 +31,10 @@ def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
     since = queries.agenda_since(cycle.id)
     require(since is not None, rules.AGENDA_EARLY)
     assert since is not None
-    require(now < places.due_after(since, rules.AGENDA_DAYS), rules.AGENDA_OVER)
+    require(now < place_queries.due_after(since, rules.AGENDA_DAYS), rules.AGENDA_OVER)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=by.id, text=words, at=now))
-    journal.write_audit_entry(by, "deliberation.agenda_opinion", cycle.ref, now)
+    audit_trail.write_audit_entry(by, "deliberation.agenda_opinion", cycle.ref, now)
     _disclose_agenda(cycle, AGENDA, words, now)
 
 
@@ -45,7 +45,7 @@ def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
     permit(by, "deliberation.note_silence", cycle.place_id, cycle.path)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=None, text="", at=now))
-    journal.write_audit_entry(by, "deliberation.note_silence", cycle.ref, now)
+    audit_trail.write_audit_entry(by, "deliberation.note_silence", cycle.ref, now)
     _disclose_agenda(cycle, SILENT, "", now)
 
 

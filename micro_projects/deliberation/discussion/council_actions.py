@@ -7,30 +7,29 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import IsSubject
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
-from micro_projects.deliberation.discussion import notifications, rules
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import IsSubject
+from micro_projects.deliberation.discussion import hookspecs, notifications, rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.hookspecs import Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
 from micro_projects.deliberation.discussion.opinions.queries import CurrentOpinions
-from micro_projects.disclosure.facts import own_parts
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.disclosure_actions import text_facts
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import transition_proposal
-from micro_projects.proposals.proposal.withheld import withheld_words
+from micro_projects.proposals.proposal.redacted_text import withheld_words
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.i18n.messages import build_message
 
 D2_TEXT = N_(
@@ -51,13 +50,13 @@ REFUSALS = {
 
 def apply_decision(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the outcome `choice` of the council's motion to advance a proposal, and notify its author (P8)."""
-    proposal = proposals.by_id(subject_id)
+    proposal = proposal_queries.by_id(subject_id)
     require(choice in rules.CHOICES, WRONG_STATE)
     act = rules.CHOICES[choice]
     if act == "advance":
         require_may_advance(proposal)
     if act == "defer" and proposal.state == "deferred":
-        journal.write_audit_entry(by, "proposal.defer_again", proposal.ref, now)
+        audit_trail.write_audit_entry(by, "proposal.defer_again", proposal.ref, now)
     else:
         transition_proposal(proposal, act, by=by, at=now)
     msgid = notifications.WITHOUT_VOTE if choice == "to_residents" else notifications.COUNCIL[act]
@@ -71,14 +70,14 @@ def require_may_advance(proposal: Proposal) -> None:
     version, is held by the public notice of its screening (D1) or was carried to the next cycle.
     """
     if proposal.state == "deferred":
-        require(proposals.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
+        require(proposal_queries.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
     reason = opinion_queries.blocked(proposal)
     if reason is None:
         require(not opinion_queries.held(proposal), rules.HELD_BY_D1)
         return
     facts: dict[str, Any] = {}
     if reason == "price":
-        cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
+        cap = proposal_queries.cycle_of(proposal).pack.cap(proposal.kind)
         facts = {"price": opinion_queries.get_current_opinions(proposal).price, "cap": cap}
     require(False, REFUSALS[reason], **facts)
 
@@ -94,7 +93,9 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
         and motion.purpose == "proposal.advance"
         and motion.choice in ("carry", "to_residents")
     }
-    waiting = [candidate for candidate in proposals.by_ids(list(carried)) if candidate.state == "advanced"]
+    waiting = [
+        candidate for candidate in proposal_queries.by_ids(list(carried)) if candidate.state == "advanced"
+    ]
     of_cycle: dict[tuple[int, bool], list[Proposal]] = defaultdict(list)
     for proposal in waiting:
         assert proposal.cycle_id is not None
@@ -107,7 +108,7 @@ def _post_deliberation_notice(
     rows: Sequence[Proposal], motions: dict[int, Motion], session: IsSubject, by: Actor, now: datetime
 ) -> None:
     """Post the deliberation notice D2 for the proposals that a session decided, with the votes on each."""
-    cycle = proposals.cycle_of(rows[0])
+    cycle = proposal_queries.cycle_of(rows[0])
     facts = disclosed_facts([proposal.id for proposal in rows])
     without_vote = sum(motions[proposal.id].choice == "to_residents" for proposal in rows)
     counts = {"year": cycle.year, "count": len(rows)}
@@ -133,7 +134,7 @@ def _find_superseded_notice(rows: Sequence[Proposal]) -> Any:
     """Return the earlier public notice of deliberation (D2) that a new one for the proposals `rows` supersedes;
     None if there is none or `rows` has more than one proposal.
     """
-    older = notices.newest(rows[0].id, "D2") if len(rows) == 1 else None
+    older = log_queries.newest(rows[0].id, "D2") if len(rows) == 1 else None
     return older[0] if older else None
 
 
@@ -148,26 +149,22 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     """Return each proposal's data for the public notice of deliberation (D2), keyed by id: text, hash, price,
     professional opinions, ballot conditions, comments and arguments.
     """
-    versions = proposals.versions(ids)
+    versions = proposal_queries.versions(ids)
     current_opinions = opinion_queries.in_force(ids)
     opinions = _build_opinion_facts(current_opinions)
-    rows = proposals.by_ids(list(ids))
+    rows = proposal_queries.by_ids(list(ids))
     conditions = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in rows}}
     counts, comments = (
         comment_queries.arguments(ids),
         comment_queries.list_latest_visible(ids, COMMENTS_SHOWN),
     )
-    cards = (
-        discussion_hooks.get_argument_cards(ids)
-        if discussion_hooks.get_argument_cards.is_implemented()
-        else {}
-    )
+    cards = hookspecs.get_argument_cards(ids) if hookspecs.get_argument_cards.is_implemented() else {}
     on_card = {
         proposal_id: {reason.text for reason in (*card.for_, *card.against)}
         for proposal_id, card in cards.items()
     }
-    hidden = discussion_hooks.list_hidden_card_passages(ids) if cards else {}
+    hidden = hookspecs.list_hidden_card_passages(ids) if cards else {}
     return {
         proposal.id: {
             "proposal": proposal.code,
@@ -181,7 +178,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
             "conditions": [condition.facts() for condition in conditions[proposal.id]],
             "arguments": counts[proposal.id],
             "comments": [
-                {"stance": stance or "none", "text": own_parts.mark_user_text(text)}
+                {"stance": stance or "none", "text": redactable_parts.mark_user_text(text)}
                 for stance, text in comments[proposal.id]
                 if clean_line(text) not in on_card.get(proposal.id, ())  # do not repeat the argument card
                 if not any(passage in clean_line(text) for passage in hidden.get(proposal.id, ()))
@@ -203,8 +200,8 @@ def _build_card_facts(card: Any) -> dict[str, Any]:
         """
         return [
             {
-                "text": own_parts.mark_user_text(argument.text),
-                "author": own_parts.mark_person_name(argument.name),
+                "text": redactable_parts.mark_user_text(argument.text),
+                "author": redactable_parts.mark_person_name(argument.name),
                 "agree": argument.agree,
                 "disagree": argument.disagree,
             }

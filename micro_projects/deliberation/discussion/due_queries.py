@@ -6,7 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import Select, exists, func, or_, select
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart

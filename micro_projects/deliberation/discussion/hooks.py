@@ -6,23 +6,29 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import partial
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.deliberation.discussion import council_actions, desk_queries, page_queries, part, rules
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.deliberation.discussion import (
+    council_actions,
+    hookspecs,
+    page_queries,
+    proposal_page_section,
+    rules,
+    task_queries,
+)
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import review_actions
-from micro_projects.deliberation.discussion.photos import queries as photo_queries
+from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions.rules import ConditionRecord
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 TITLE = N_("是否交付表决：提案%(code)s《%(title)s》")
@@ -50,10 +56,10 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
 def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
     """Return the motions to advance those proposals on notice that were assessed at screening."""
     ids = [proposal.id for proposal in earliest]
-    opinions, versions = opinion_queries.in_force(ids), proposals.versions(ids)
+    opinions, versions = opinion_queries.in_force(ids), proposal_queries.versions(ids)
     ready = [
         opinion_queries.ReadyProposal(
-            proposal, proposals.cycle_of(proposal), assessed, versions[proposal.id].text_hash
+            proposal, proposal_queries.cycle_of(proposal), assessed, versions[proposal.id].text_hash
         )
         for proposal in earliest
         if proposal.id in opinions and (assessed := opinions[proposal.id].assessed)
@@ -101,27 +107,33 @@ def legality(ids: Sequence[int]) -> dict[int, ConditionRecord]:
 price = opinion_queries.price
 
 BINDINGS = (
-    proposal_hooks.get_legality_opinions.bind(legality),
-    proposal_hooks.select_legality_opinions.bind(page_queries.legality_rows),
-    proposal_hooks.get_estimated_price.bind(price),
-    cycle_hooks.list_due_motions.bind("proposal.advance", agenda_due),
-    cycle_hooks.list_due_motions_for_subject.bind("proposal.advance", agenda_due),
-    cycle_hooks.apply_motion_decision.bind("proposal.advance", motion_decided),
-    proposal_hooks.draft_upcoming_motions.bind("proposal.advance", draft_upcoming),
-    proposal_hooks.assess_screened_proposal.bind(review_actions.assess_screened),
-    proposal_hooks.get_deliberation_facts.bind(council_actions.disclosed_facts),
-    conduct_hooks.get_contributions.bind("comment", comment_queries.get_contribution_texts),
-    conduct_hooks.list_contribution_versions.bind("comment", comment_queries.editions),
-    conduct_hooks.get_contributions.bind("question", question_queries.get_contribution_texts),
-    file_hooks.select_sole_file_reader.bind("comment", partial(photo_queries.select_sole_reader, "comment")),
-    file_hooks.select_sole_file_reader.bind(
-        "question", partial(photo_queries.select_sole_reader, "question")
+    proposal_hookspecs.get_legality_opinions.bind(legality),
+    proposal_hookspecs.select_legality_opinions.bind(page_queries.legality_rows),
+    proposal_hookspecs.get_estimated_price.bind(price),
+    cycle_hookspecs.list_due_motions.bind("proposal.advance", agenda_due),
+    cycle_hookspecs.list_due_motions_for_subject.bind("proposal.advance", agenda_due),
+    cycle_hookspecs.apply_motion_decision.bind("proposal.advance", motion_decided),
+    proposal_hookspecs.draft_upcoming_motions.bind("proposal.advance", draft_upcoming),
+    proposal_hookspecs.assess_screened_proposal.bind(review_actions.assess_screened),
+    proposal_hookspecs.get_deliberation_facts.bind(council_actions.disclosed_facts),
+    moderation_hookspecs.get_contributions.bind("comment", comment_queries.get_contribution_texts),
+    moderation_hookspecs.list_contribution_versions.bind("comment", comment_queries.editions),
+    moderation_hookspecs.get_contributions.bind("question", question_queries.get_contribution_texts),
+    file_hookspecs.select_sole_file_reader.bind(
+        "comment", partial(discussion_photo_queries.select_sole_reader, "comment")
     ),
-    file_hooks.check_file_owner.bind("comment", photo_queries.is_authors),
-    conduct_hooks.get_contribution_photo.bind("comment", partial(photo_queries.find_photo, "comment")),
-    conduct_hooks.get_contribution_photo.bind("question", partial(photo_queries.find_photo, "question")),
-    web_hooks.list_desk_items.bind("deliberation", desk_queries.list_tasks),
-    discussion_hooks.minutes_finalized.bind(council_actions.post_d2),
-    proposal_hooks.render_proposal_sections.bind(part.render_section),
-    proposal_hooks.collect_proposal_costs.bind(price),
+    file_hookspecs.select_sole_file_reader.bind(
+        "question", partial(discussion_photo_queries.select_sole_reader, "question")
+    ),
+    file_hookspecs.check_file_owner.bind("comment", discussion_photo_queries.is_authors),
+    moderation_hookspecs.get_contribution_photo.bind(
+        "comment", partial(discussion_photo_queries.find_photo, "comment")
+    ),
+    moderation_hookspecs.get_contribution_photo.bind(
+        "question", partial(discussion_photo_queries.find_photo, "question")
+    ),
+    web_hookspecs.list_desk_items.bind("deliberation", task_queries.list_tasks),
+    hookspecs.minutes_finalized.bind(council_actions.post_d2),
+    proposal_hookspecs.render_proposal_sections.bind(proposal_page_section.render_section),
+    proposal_hookspecs.collect_proposal_costs.bind(price),
 )

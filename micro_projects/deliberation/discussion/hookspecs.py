@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Protocol
 
-from micro_projects.community.journal.models import IsSubject
+from micro_projects.community.audit_trail.models import IsSubject
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
 

@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.community.journal.waiting import NOW, any_of
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion import actions, due_queries, queries, rules
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.deliberation.discussion.models import Merge
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.questions import jobs as question_jobs
-from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 
 OPINION = "deliberation.opinion_overdue"
 SILENCE = "deliberation.silence"
@@ -29,7 +29,7 @@ _SUFFIX = {"opinion": "", "legality": "/legality"}
 
 def late_opinions(now: datetime) -> Iterator[Due]:
     """Yield a job per proposal version for overdue feasibility and price opinions, and one for legality (P7)."""
-    working_days, done = calendar(), proposals.done_keys(OPINION)
+    working_days, done = calendar(), proposal_queries.done_keys(OPINION)
     for pending in opinion_queries.awaited():
         until = add_working_days(pending.since, pending.cycle.pack.opinion_days, working_days)
         for kind in pending.lacking:
@@ -40,7 +40,7 @@ def late_opinions(now: datetime) -> Iterator[Due]:
 
 def note_opinion(due: Due, now: datetime) -> None:
     """Publish that the professional opinion on a proposal named by `due` is overdue, if it is still missing."""
-    proposal = proposals.by_id(int(due.key.partition(":")[0]))
+    proposal = proposal_queries.by_id(int(due.key.partition(":")[0]))
     kind = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
     opinions = opinion_queries.get_current_opinions(proposal)
     require_due("legality" not in opinions.of if kind == "legality" else opinions.assessed is None)
@@ -59,7 +59,7 @@ def silent_committees(now: datetime) -> Iterator[Due]:
 
 def note_silence(due: Due, now: datetime) -> None:
     """Record that the committee gave no agenda opinion for the cycle named by `due`."""
-    actions.note_silence(CLOCK_ACTOR, cycles.by_id(int(due.key)), now)
+    actions.note_silence(CLOCK_ACTOR, cycle_queries.by_id(int(due.key)), now)
 
 
 def merges_over(now: datetime) -> Iterator[Due]:
@@ -70,7 +70,7 @@ def merges_over(now: datetime) -> Iterator[Due]:
 
 def end_merge(due: Due, now: datetime) -> None:
     """End the offer to merge proposals named by `due`, because it has expired or the proposals have changed."""
-    text_actions.end_merge(CLOCK_ACTOR, queries.merge_by_id(int(due.key)), now)
+    amendment_actions.end_merge(CLOCK_ACTOR, queries.merge_by_id(int(due.key)), now)
 
 
 JOBS = (

@@ -67,7 +67,7 @@ from micro_projects.deliberation.discussion.comments.models import Comment, Comm
 from micro_projects.deliberation.discussion.opinions.models import Opinion  # noqa: E402, F401
 from micro_projects.deliberation.discussion.photos.models import ContributionPhoto  # noqa: E402, F401
 from micro_projects.deliberation.discussion.questions.models import Answer, Question  # noqa: E402, F401
-from micro_projects.deliberation.discussion.visits.models import (  # noqa: E402, F401
+from micro_projects.deliberation.discussion.site_visits.models import (  # noqa: E402, F401
     SiteVisit,
     VisitCancelled,
     VisitJoin,

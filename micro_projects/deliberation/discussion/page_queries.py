@@ -12,21 +12,21 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions.models import Opinion
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
-from micro_projects.deliberation.discussion.visits import queries as visit_queries
-from micro_projects.deliberation.discussion.visits.models import SiteVisit, VisitReport
+from micro_projects.deliberation.discussion.site_visits import queries as site_visit_queries
+from micro_projects.deliberation.discussion.site_visits.models import SiteVisit, VisitReport
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.conditions.rows import Row
+from micro_projects.proposals.conditions import union_rows
 from micro_projects.proposals.conditions.rules import ConditionRecord, ConditionStatus
+from micro_projects.proposals.conditions.union_rows import Row
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -92,7 +92,7 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
             summary = Summary(*(row.version, row.score, row.worst, row.note or None), row.amount, row.at)
         elif row_type == "opinion":
             assert row.at is not None
-            price = Money(row.amount) if row.amount != condition_rows.NONE else None
+            price = Money(row.amount) if row.amount != union_rows.NONE else None
             opinions[kind] = OpinionSummary(row.version, bool(row.good), row.who, row.at, price)
             if kind == "legality":
                 conditions[kind] = ConditionRecord(kind, row.version, bool(row.good), row.who, row.at)
@@ -101,7 +101,7 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
         elif row_type == "visit":
             visits = visits._replace(**({"reported": row.version} if kind == "reported" else {kind: row.at}))
         else:
-            conditions[row_type] = condition_rows.to_condition_record(row)
+            conditions[row_type] = union_rows.to_condition_record(row)
     return DiscussionOverview(
         summary,
         opinions,
@@ -121,8 +121,8 @@ def _select_overview(now: datetime, proposal_id: int, cycle_id: int) -> Executab
     return union_all(
         _select_summary(proposal_id),
         _select_latest_opinions(proposal_id),
-        condition_rows.risks(ids),
-        condition_rows.promises(ids),
+        union_rows.risks(ids),
+        union_rows.promises(ids),
         _select_first_d2(proposal_id, cycle_id),
         *_select_visit_summaries(proposal_id, now),
     )
@@ -136,7 +136,7 @@ def _select_summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     question_count = select(func.count()).where(Question.proposal_id == Proposal.id)
     answered = exists().where(Answer.question_id == Question.id).correlate(Question)
     is_hidden = {
-        kind: table.id.in_(conduct.hidden_ids(kind))
+        kind: table.id.in_(moderation_queries.hidden_ids(kind))
         for kind, table in (("comment", Comment), ("question", Question))
     }
     open_ = question_count.where(~answered, ~is_hidden["question"])
@@ -154,13 +154,13 @@ def _select_summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
         for query in (comment_count, question_count, open_, *hidden_too)
     )
     return select(
-        *condition_rows.columns(
+        *union_rows.columns(
             Proposal.id,
             literal("said"),
             version=comments,
             score=questions,
             worst=unanswered,
-            amount=condition_rows.amount(hidden[0] + hidden[1]),
+            amount=union_rows.amount(hidden[0] + hidden[1]),
             at=due.correlate(Proposal).scalar_subquery(),
             note=func.coalesce(offer.correlate(Proposal).scalar_subquery(), ""),
         )
@@ -174,14 +174,14 @@ def _select_latest_opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id == proposal_id).group_by(Opinion.kind)
     return (
         select(
-            *condition_rows.columns(
+            *union_rows.columns(
                 Opinion.proposal_id,
                 literal("opinion/").concat(Opinion.kind),
                 version=Opinion.version,
                 good=Opinion.favourable,
                 who=func.coalesce(func.nullif(Opinion.given_by_told, ""), Person.public_name),
                 at=Opinion.at,
-                amount=condition_rows.amount(Opinion.price),
+                amount=union_rows.amount(Opinion.price),
             )
         )
         .join(Person, Person.id == Opinion.by_id)
@@ -193,7 +193,7 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """Build the query for each proposal's latest legality opinion, as rows of the ballot conditions checklist."""
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
     columns = {"version": Opinion.version, "good": Opinion.favourable, "who": Opinion.given_by_told}
-    row = condition_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **columns)
+    row = union_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **columns)
     return select(*row).where(Opinion.id.in_(newest.group_by(Opinion.proposal_id)))
 
 
@@ -203,7 +203,7 @@ def _select_first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]
     """
     first = func.min(Notice.posted_at)
     calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
-    row = condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
+    row = union_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
     return select(*row).where(Notice.cycle_id == cycle_id, Notice.kind == "D2", ~Notice.simplified)
 
 
@@ -216,10 +216,10 @@ def _select_visit_summaries(proposal_id: int, now: datetime) -> list[Select[*tup
         """Build a query that selects the aggregates `given` over a proposal's site visits, as a row tagged
         ``visit/<kind>`` in the proposal page's union query.
         """
-        columns = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **aggregates)
+        columns = union_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **aggregates)
         return select(*columns).where(SiteVisit.proposal_id == proposal_id)
 
-    unreported, begun = visit_queries.open_visits(), SiteVisit.starts_at <= now
+    unreported, begun = site_visit_queries.open_visits(), SiteVisit.starts_at <= now
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     return [
         select_row("reported", version=func.count()).where(reported),

@@ -6,8 +6,8 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion import actions, queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AgendaForm
@@ -30,7 +30,7 @@ def agenda_opinion(place: str, year: Slug) -> Any:
 @allow("deliberation.agenda_opinion")
 def agenda_opinion_post(place: str, year: Slug) -> Any:
     """Submit the committee's opinion on a cycle's agenda (P7)."""
-    form, cycle = AgendaForm(), cycles.cycle(place, year)
+    form, cycle = AgendaForm(), cycle_queries.cycle(place, year)
     return handle_form(
         form,
         lambda at: actions.opine_on_agenda(get_actor(), cycle, form.text.data, at),
@@ -42,9 +42,9 @@ def agenda_opinion_post(place: str, year: Slug) -> Any:
 
 def _render_agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
     """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
     since = queries.agenda_since(cycle.id)
-    until = places.due_after(since, rules.AGENDA_DAYS) if since else None
+    until = place_queries.due_after(since, rules.AGENDA_DAYS) if since else None
     opinion = queries.agenda_opinion(cycle.id)
     allowed = may(get_actor_or_none(), "deliberation.agenda_opinion", cycle.place_id, cycle.path)
     return render_template(

@@ -7,19 +7,19 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.deliberation.forums import notifications, queries, refusals, rules, telling
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.forums import log_facts, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
@@ -69,16 +69,16 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     Raises `Refused` if the notice is too short or the plan is incomplete.
     """
     permit(by, "forum.call", place.id, place.path)
-    ruleset = cycles.ruleset_of(place.id)
+    ruleset = cycle_queries.ruleset_of(place.id)
     _require_valid_plan(plan, now, ruleset)
     proposal = queries.proposal_of(place.id, plan.about) if plan.about else None
     require(proposal is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
     require(proposal is None or proposal.state not in GONE, IS_GONE)
     own_cycle = open_cycle_of(proposal)
-    cycle = own_cycle or cycles.current(place.id)
+    cycle = own_cycle or cycle_queries.current(place.id)
     year = plan.starts_at.astimezone(ZONE).year
     code = f"{place.code}-{year}-T{queries.next_number(place.code, year):02d}"
-    subject = journal.new_subject(Forum.KIND, code, place.id, place.path, cycle.id if cycle else None)
+    subject = audit_trail.new_subject(Forum.KIND, code, place.id, place.path, cycle.id if cycle else None)
     by_draw = plan.chosen == "lot"
     forum = Forum(
         id=subject.id,
@@ -110,15 +110,15 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
         new_participant(forum, now, name=name, why=reason, by=by, flush=False)
         for name, reason in plan.invited
     ]
-    journal.transition_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
-    journal.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
+    audit_trail.transition_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
+    audit_trail.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
     _announce_forum(forum, plan, now)
     return forum
 
 
 def open_cycle_of(about: Proposal | None) -> Cycle | None:
     """Return the proposal's cycle if it is open, otherwise None. A forum on the proposal belongs to that cycle."""
-    own_cycle = cycles.by_id(about.cycle_id) if about and about.cycle_id else None
+    own_cycle = cycle_queries.by_id(about.cycle_id) if about and about.cycle_id else None
     return own_cycle if own_cycle and own_cycle.state == "open" else None
 
 
@@ -184,8 +184,8 @@ def new_participant(
 
 def _notify_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: bool = False) -> None:
     """Notify the people interested in the proposal that the forum is about, if there is one."""
-    if forum.about_id is not None and journal_hooks.find_interested_people.is_implemented("proposal"):
-        authors = sorted(journal_hooks.find_interested_people("proposal", forum.about_id))
+    if forum.about_id is not None and audit_trail_hookspecs.find_interested_people.is_implemented("proposal"):
+        authors = sorted(audit_trail_hookspecs.find_interested_people("proposal", forum.about_id))
         inbox.send_notification(authors, message, url(forum), now, at_once=at_once)
 
 
@@ -207,7 +207,7 @@ def _announce_forum(forum: Forum, plan: Plan, now: datetime) -> None:
         "starts_at": forum.starts_at.isoformat(),
         "topic": forum.topic,
         "venue": forum.venue,
-        **telling.build_announcement_facts(plan.parts, plan.invited),
+        **log_facts.build_announcement_facts(plan.parts, plan.invited),
     }
     sentence = Sentence(CALLED, {"forum": forum.code, "at": starts, "venue": forum.venue})
     disclose_of(forum, "forum.called", sentence, now, facts)
@@ -224,7 +224,7 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
 def _cancel_forum(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
-    journal.apply_transition(forum, rules.FORUM, act, by=by, at=now)
+    audit_trail.apply_transition(forum, rules.FORUM, act, by=by, at=now)
     is_upcoming = now < forum.starts_at
     tell_participants(
         forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=is_upcoming
@@ -246,7 +246,7 @@ def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
     permit(by, "forum.open", forum.place_id, forum.path)
     require(rules.may_open(now, forum.starts_at), refusals.TOO_EARLY, starts=forum.starts_at)
     require(forum.chosen != "lot" or forum.drawn_at is not None, refusals.NOT_DRAWN)
-    journal.apply_transition(forum, rules.FORUM, "open", by=by, at=now)
+    audit_trail.apply_transition(forum, rules.FORUM, "open", by=by, at=now)
 
 
 def hold(by: Actor, forum: Forum, now: datetime) -> None:
@@ -258,12 +258,12 @@ def hold(by: Actor, forum: Forum, now: datetime) -> None:
 
 def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
     """Mark a forum as held, set the feedback deadline, notify the responsible role and publish the points raised."""
-    until = places.due_after(now, forum.feedback_days)
+    until = place_queries.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
-    journal.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
+    audit_trail.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
     attendee_count = queries.count_attendees(queries.participants(forum.id))
     points = queries.points(forum.id)
-    responsible = people.holders(forum.path, now, [forum.responsible])
+    responsible = people_queries.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
         (holder.person_id for holder in responsible),
         build_message(notifications.OWE, until=until),
@@ -279,7 +279,7 @@ def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
             "came": attendee_count,
             "due_at": until.isoformat(),
             "forum": forum.code,
-            "points_made": telling.build_point_facts(points),
+            "points_made": log_facts.build_point_facts(points),
             "responsible": forum.responsible,
         },
     )

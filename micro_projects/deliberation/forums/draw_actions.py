@@ -8,18 +8,18 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters import passing_on
-from micro_projects.community.people.roll import seen
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.inbox import offline_residents
+from micro_projects.community.people.roll import change_detection
 from micro_projects.db import bulk
 from micro_projects.deliberation.forums import actions, draw_rules, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.drawing import Members
+from micro_projects.disclosure.log import random_draws
+from micro_projects.disclosure.log.draw_completion import Members
+from micro_projects.disclosure.log.draw_population import Population
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -51,7 +51,7 @@ def snapshot_roll(forum: Forum) -> RollSnapshot:
     Slow for a large roll, so call it before taking the write lock.
     """
     since, people, dimensions = (
-        seen.get_last_audit_id(),
+        change_detection.get_last_audit_id(),
         queries.population(forum.place_id),
         forum.dimensions.split(),
     )
@@ -82,14 +82,16 @@ def prepare(
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
     require(now < due_at < forum.starts_at, refusals.NUMBER_PAST)
-    snapshot = ahead if ahead is not None and seen.is_unchanged(ahead.since) else snapshot_roll(forum)
+    snapshot = (
+        ahead if ahead is not None and change_detection.is_unchanged(ahead.since) else snapshot_roll(forum)
+    )
     require(
         len(snapshot.codes) >= max(forum.places, draw_rules.SMALLEST_CELL),
         refusals.TOO_FEW,
         people=len(snapshot.codes),
         places=forum.places,
     )
-    journal.apply_transition(forum, rules.FORUM, "prepare_draw", by=by, at=now)
+    audit_trail.apply_transition(forum, rules.FORUM, "prepare_draw", by=by, at=now)
     db.session.flush()
     rows = [
         (
@@ -113,7 +115,7 @@ def prepare(
             "places": forum.places,
         },
     )
-    draw = lots.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=snapshot.codes)
+    draw = random_draws.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=snapshot.codes)
     forum.lot_id = draw.id
     return draw
 
@@ -249,7 +251,7 @@ def replace(
 
 def _ask_workers_to_contact(forum: Forum, person_ids: Sequence[int], until: datetime, now: datetime) -> None:
     """Ask community workers to contact invitees whom notifications cannot reach, if there is still time to reply."""
-    if now < until and (unreached := passing_on.unreached(person_ids, forum.place_id)):
+    if now < until and (unreached := offline_residents.unreached(person_ids, forum.place_id)):
         numbers = [
             str(number)
             for number, invitee in enumerate(queries.list_invitees(forum.id), 1)
@@ -258,4 +260,4 @@ def _ask_workers_to_contact(forum: Forum, person_ids: Sequence[int], until: date
         message = build_message(
             notifications.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until
         )
-        passing_on.ask_workers(forum.path, [(message, f"{actions.url(forum)}/run")], now)
+        offline_residents.ask_workers(forum.path, [(message, f"{actions.url(forum)}/run")], now)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.deliberation.forums import actions, notifications, queries, refusals, rules, telling
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.deliberation.forums import actions, log_facts, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumPoint
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -43,7 +43,7 @@ def record_point(by: Actor, forum: Forum, text: str, voice: str, name: str, now:
     )
     db.session.add(point)
     db.session.flush()
-    journal.write_audit_entry(by, "forum.note", forum.ref, now, point=number, voice=voice)
+    audit_trail.write_audit_entry(by, "forum.note", forum.ref, now, point=number, voice=voice)
     return point
 
 
@@ -69,7 +69,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         point.outcome, point.why = outcome, reason.strip()
     db.session.flush()
     forum.answered_at = now
-    journal.apply_transition(forum, rules.FORUM, "answer", by=by, at=now)
+    audit_trail.apply_transition(forum, rules.FORUM, "answer", by=by, at=now)
     counts = {
         outcome_code: sum(answered_point.outcome == outcome_code for answered_point in points)
         for outcome_code in rules.OUTCOMES
@@ -89,7 +89,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         now,
         {
             "forum": forum.code,
-            "points_answered": telling.build_feedback_facts(points),
+            "points_answered": log_facts.build_feedback_facts(points),
             "responsible": forum.responsible,
         },
     )
@@ -107,8 +107,8 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     permit(by, "forum.overdue", forum.place_id, forum.path)
     assert forum.feedback_due_at is not None
     forum.overdue_at = now
-    journal.write_audit_entry(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
-    holders = people.holders(forum.path, now, [forum.responsible])
+    audit_trail.write_audit_entry(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
+    holders = people_queries.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
         (holder.person_id for holder in holders),
         build_message(notifications.OVERDUE),

@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.deliberation.forums import draw_actions, queries, rules
-from micro_projects.deliberation.forums.desk import list_tasks
 from micro_projects.deliberation.forums.models import Forum
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.deliberation.forums.tasks import list_tasks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.access import may
 
 
@@ -73,11 +73,11 @@ def is_draw_needed() -> ColumnElement[bool]:
 
 
 BINDINGS = (
-    disclosure_hooks.select_lot_needed.bind(draw_actions.PURPOSE, is_draw_needed),
-    letter_hooks.describe_subjects.bind("forum", describe),
-    journal_hooks.find_interested_people.bind("forum", interested),
-    proposal_hooks.find_completed_hearing.bind(queries.hearing_held),
-    web_hooks.list_desk_items.bind("forums", list_tasks),
-    disclosure_hooks.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.invite_drawn_residents),
-    proposal_hooks.render_proposal_sections.bind(render_proposal_section),
+    disclosure_hookspecs.select_lot_needed.bind(draw_actions.PURPOSE, is_draw_needed),
+    inbox_hookspecs.describe_subjects.bind("forum", describe),
+    audit_trail_hookspecs.find_interested_people.bind("forum", interested),
+    proposal_hookspecs.find_completed_hearing.bind(queries.hearing_held),
+    web_hookspecs.list_desk_items.bind("forums", list_tasks),
+    disclosure_hookspecs.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.invite_drawn_residents),
+    proposal_hookspecs.render_proposal_sections.bind(render_proposal_section),
 )

@@ -9,7 +9,7 @@ from micro_projects.deliberation.forums import (
     actions,
     draw_actions,
     feedback_actions,
-    part_actions,
+    participation_actions,
     queries,
     rules,
 )
@@ -65,7 +65,7 @@ def replace_invitee(due: Due, now: datetime, ahead: draw_actions.Lineup | None =
     """Drop the forum invitee named by `due`, who did not reply in time, and invite the next in draw order."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
-    part_actions.drop_unresponsive(CLOCK_ACTOR, row, now, ahead)
+    participation_actions.drop_unresponsive(CLOCK_ACTOR, row, now, ahead)
 
 
 JOBS = (

@@ -5,10 +5,10 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.forums import rules
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -63,7 +63,7 @@ class ForumPart(Base):
     part: Mapped[str]
     name: Mapped[str] = mapped_column()
     name_told: Mapped[str] = column_property(
-        telling.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
+        redacted_columns.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
     )
 
 
@@ -97,10 +97,10 @@ class ForumParticipant(HasState, Base):
     came_at: Mapped[datetime | None]
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     name_told: Mapped[str] = column_property(
-        telling.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
+        redacted_columns.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
     )
     why_told: Mapped[str] = column_property(
-        telling.redact_column(why, Forum.KIND, forum_id, "forum.called", "said")
+        redacted_columns.redact_column(why, Forum.KIND, forum_id, "forum.called", "said")
     )
 
 
@@ -141,8 +141,8 @@ class ForumPoint(Base):
     outcome: Mapped[str | None]
     why: Mapped[str] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.redact_column(
-            telling.redact_column(text, Forum.KIND, forum_id, "forum.held", "said"),
+        redacted_columns.redact_column(
+            redacted_columns.redact_column(text, Forum.KIND, forum_id, "forum.held", "said"),
             Forum.KIND,
             forum_id,
             "forum.feedback",
@@ -150,10 +150,10 @@ class ForumPoint(Base):
         )
     )
     name_told: Mapped[str] = column_property(
-        telling.redact_column(name, Forum.KIND, forum_id, "forum.held", "person")
+        redacted_columns.redact_column(name, Forum.KIND, forum_id, "forum.held", "person")
     )
     why_told: Mapped[str] = column_property(
-        telling.redact_column(why, Forum.KIND, forum_id, "forum.feedback", "said")
+        redacted_columns.redact_column(why, Forum.KIND, forum_id, "forum.feedback", "said")
     )
 
 

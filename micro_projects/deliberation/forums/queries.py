@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import contains_eager
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import inline_literal, starts_with
@@ -22,9 +22,9 @@ from micro_projects.deliberation.forums.models import (
     ForumPoint,
 )
 from micro_projects.deliberation.forums.refusals import NO_FORUM
+from micro_projects.disclosure.log.draw_population import waiting_code
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
-from micro_projects.disclosure.log.population import waiting_code
-from micro_projects.disclosure.redactions.telling import redact_column
+from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tuples import unpacks_until

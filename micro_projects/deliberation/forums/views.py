@@ -6,10 +6,10 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.forums import actions, part_actions, queries, rules
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.forums import actions, participation_actions, queries, rules
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
 from micro_projects.kernel.refusal import require
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_write
 @allow("forum.read")
 def forums(place: str) -> Any:
     """Show a community's forums, newest first."""
-    community = places.community(place)
+    community = place_queries.community(place)
     rows = queries.of_place(community.id, after_id(), SIZE + 1)
     return render_template(
         "deliberation/forums/forums.html",
@@ -48,14 +48,14 @@ def call(place: str) -> Any:
 
 def _get_permitted_community(place: str) -> Place:
     """Return the community with this code; raises `Refused` unless the user may call forums there."""
-    community = places.community(place)
+    community = place_queries.community(place)
     require(may(get_actor(), "forum.call", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _render_call_page(community: Place, form: Call, extra: list[str] | None = None) -> str:
     """Render the form for calling a forum."""
-    ruleset = cycles.ruleset_of(community.id)
+    ruleset = cycle_queries.ruleset_of(community.id)
     own_cycle = (
         actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
     )
@@ -167,7 +167,7 @@ def sign_up(code: str) -> Any:
     form = SignUp()
     return handle_form(
         form,
-        lambda at: part_actions.sign_up(
+        lambda at: participation_actions.sign_up(
             get_actor(), queries.forum(code), form.why.data or "", at, entry_code=form.entry.data or ""
         ),
         lambda refused: forum_page(code, form, format_refusal_lines(refused)),
@@ -181,9 +181,11 @@ def reply(code: str) -> Any:
     """Accept or decline an invitation, or leave a forum. An assisting community worker returns to the staff page."""
     choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
     participant_id = parse_integer(request.form.get("participant", "")) or 0
-    lineup = part_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None
+    lineup = (
+        participation_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None
+    )
     with begin_write() as at:
-        part_actions.reply(
+        participation_actions.reply(
             get_actor(),
             queries.forum(code),
             choice,

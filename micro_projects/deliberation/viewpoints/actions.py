@@ -8,12 +8,12 @@ from datetime import datetime
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.conduct import queries as hidden_words
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import queries, rules
 from micro_projects.deliberation.viewpoints.models import Conversation, Participant, Stance, Statement
 from micro_projects.extensions import db
@@ -22,8 +22,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
 
 COUNTERS = {1: Statement.agree, -1: Statement.disagree, 0: Statement.passed}
@@ -56,7 +56,7 @@ def open_conversation(
     require(proposal is None or proposal.state not in GONE, IS_GONE)
     code = queries.next_code(place.id, place.code)
     cycle = proposal.cycle_id if proposal else None
-    subject = journal.new_subject("conversation", code, place.id, place.path, cycle)
+    subject = audit_trail.new_subject("conversation", code, place.id, place.path, cycle)
     row = Conversation(
         id=subject.id,
         subject=subject,
@@ -75,7 +75,7 @@ def open_conversation(
     db.session.flush()
     for number, text in enumerate(seeds, 1):
         _store_statement(row, number, text, by.id, True, now)
-    journal.write_audit_entry(by, "conversation.open", row.ref, now, statements=len(seeds))
+    audit_trail.write_audit_entry(by, "conversation.open", row.ref, now, statements=len(seeds))
     return row
 
 
@@ -98,13 +98,13 @@ def add_statement(
     existing_texts = queries.all_words(conversation.id)
     require(len(existing_texts) < rules.MOST_STATEMENTS, rules.FULL)
     require(words not in existing_texts, rules.SAID_ALREADY)
-    ruleset = cycles.ruleset_of(conversation.place_id)
-    conduct_actions.enforce_posting_limit(
+    ruleset = cycle_queries.ruleset_of(conversation.place_id)
+    moderation_actions.enforce_posting_limit(
         by, conversation.place_id, conversation.path, now, ruleset, speaker=author_id
     )
     row = _store_statement(conversation, len(existing_texts) + 1, words, author_id, False, now)
     on_behalf_of = None if by.person_id == author_id else author_id
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "conversation.say", conversation.ref, now, on_behalf_of=on_behalf_of, statement=row.number
     )
     return row
@@ -131,7 +131,7 @@ def _store_statement(
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.register_contribution("statement", row.id, author, conversation.place_id, now)
+    moderation_actions.register_contribution("statement", row.id, author, conversation.place_id, now)
     return row
 
 
@@ -174,7 +174,7 @@ def _record_answers(
     ids = queries.ids_of(conversation.id, list(answers))
     require(len(ids) == len(answers), rules.NO_STATEMENT)
     values = {ids[number]: rules.VALUES[answer] for number, answer in answers.items()}
-    require(not hidden_words.hidden("statement", list(values)), rules.HIDDEN)
+    require(not moderation_queries.hidden("statement", list(values)), rules.HIDDEN)
     participant = db.session.get(Participant, (conversation.id, entry_id))
     is_new = participant is None
     if participant is None:
@@ -183,7 +183,9 @@ def _record_answers(
         )
         db.session.add(participant)
         on_behalf_of = None if by.person_id == person else person
-        journal.write_audit_entry(by, "conversation.answer", conversation.ref, now, on_behalf_of=on_behalf_of)
+        audit_trail.write_audit_entry(
+            by, "conversation.answer", conversation.ref, now, on_behalf_of=on_behalf_of
+        )
     participant.answers += _store_stances(conversation, entry_id, values)
     if is_new:
         conversation.participants += 1

@@ -15,8 +15,8 @@ from micro_projects.deliberation.viewpoints.models import Statement
 from micro_projects.deliberation.viewpoints.rules import StatementTally
 from micro_projects.deliberation.viewpoints.views import get_survey_status, require_roll_entry
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
@@ -114,7 +114,7 @@ def say(code: str) -> Any:
 
 def resident(typed: str | None, place_id: int) -> RollEntry | None:
     """Return the roll entry of the resident identified by `typed`, for assisted posting; None if it is empty."""
-    return proposals.entry_typed(typed, place_id) if typed else None
+    return proposal_queries.entry_typed(typed, place_id) if typed else None
 
 
 def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> str:
@@ -157,7 +157,7 @@ def counter_post(code: str) -> Any:
     def record_answers(at: datetime) -> None:
         """Record the selected answers on behalf of the resident named in the form."""
         conversation = queries.conversation(code)
-        entry = proposals.entry_typed(form.resident.data, conversation.place_id)
+        entry = proposal_queries.entry_typed(form.resident.data, conversation.place_id)
         actions.answer_for(get_actor(), conversation, entry, _read_answers(), at)
 
     return handle_form(

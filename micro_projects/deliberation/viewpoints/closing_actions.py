@@ -10,8 +10,8 @@ from random import SystemRandom
 
 from sqlalchemy import delete, insert, select, update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.viewpoints import queries, rules
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.groups.results import Result
@@ -22,8 +22,8 @@ from micro_projects.deliberation.viewpoints.models import (
     Participant,
     Stance,
 )
-from micro_projects.disclosure.facts import own_parts
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -61,7 +61,7 @@ def keep_groups(
     require(conversation.state == "open", rules.NOT_OPEN)
     _store_result(conversation.id, version, found, now)
     _store_clusters(conversation.id, clusters)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "conversation.group", conversation.ref, now, version=version, groups=len(found.sizes)
     )
 
@@ -103,7 +103,7 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
     _store_result(conversation.id, conversation.answers, found, now)
-    journal.apply_transition(
+    audit_trail.apply_transition(
         conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants
     )
     if sum(_count_linked_answers(conversation.id).values()) <= AT_ONCE:
@@ -199,7 +199,7 @@ def _build_log_facts(conversation: Conversation, result: Result) -> dict[str, ob
         "participants": conversation.participants,
         "topic": conversation.question,
         "statements": [
-            {"statement": statement.number, "text": own_parts.mark_user_text(statement.text)}
+            {"statement": statement.number, "text": redactable_parts.mark_user_text(statement.text)}
             for statement in queries.statements(conversation.id)
         ],
         **results.published(result),

@@ -6,20 +6,20 @@ from collections.abc import Sequence
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.deliberation.conduct.rules import ContributionText
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
-from micro_projects.deliberation.viewpoints import desk_queries, part
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.deliberation.moderation.rules import ContributionText
+from micro_projects.deliberation.viewpoints import argument_card, task_queries
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -66,14 +66,14 @@ def card_words(comment_id: int) -> list[str]:
 
 
 BINDINGS = (
-    conduct_hooks.list_card_quotations.bind("comment", card_words),
-    discussion_hooks.list_hidden_card_passages.bind(argument_queries.hidden_words),
-    discussion_hooks.find_comments_on_card.bind(argument_queries.on_card),
-    letter_hooks.describe_subjects.bind("conversation", describe),
-    conduct_hooks.get_contributions.bind("statement", load_statement_texts),
-    conduct_hooks.get_contributions.bind("argument", load_argument_texts),
-    discussion_hooks.get_argument_cards.bind(part.cards),
-    discussion_hooks.get_opinion_groups.bind(group_queries.people_in),
-    web_hooks.list_desk_items.bind("viewpoints", desk_queries.list_tasks),
-    proposal_hooks.render_proposal_sections.bind(part.render_section),
+    moderation_hookspecs.list_card_quotations.bind("comment", card_words),
+    discussion_hookspecs.list_hidden_card_passages.bind(argument_queries.hidden_words),
+    discussion_hookspecs.find_comments_on_card.bind(argument_queries.on_card),
+    inbox_hookspecs.describe_subjects.bind("conversation", describe),
+    moderation_hookspecs.get_contributions.bind("statement", load_statement_texts),
+    moderation_hookspecs.get_contributions.bind("argument", load_argument_texts),
+    discussion_hookspecs.get_argument_cards.bind(argument_card.cards),
+    discussion_hookspecs.get_opinion_groups.bind(group_queries.people_in),
+    web_hookspecs.list_desk_items.bind("viewpoints", task_queries.list_tasks),
+    proposal_hookspecs.render_proposal_sections.bind(argument_card.render_section),
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.queries import watch_recent_transitions
+from micro_projects.community.audit_trail.queries import watch_recent_transitions
 from micro_projects.deliberation.viewpoints import closing_actions, queries, rules
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.groups import results

@@ -9,7 +9,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models

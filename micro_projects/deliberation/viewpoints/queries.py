@@ -8,11 +8,11 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, and_, func, literal, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.groups.results import Result, read
 from micro_projects.deliberation.viewpoints.models import (
@@ -101,7 +101,8 @@ def next_code(place_id: int, place_code: str) -> str:
 def statements(conversation_id: int) -> list[Statement]:
     """Return a survey's statements that are not hidden, in number order."""
     query = select(Statement).where(
-        Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
+        Statement.conversation_id == conversation_id,
+        Statement.id.not_in(moderation_queries.hidden_ids("statement")),
     )
     return list(db.session.scalars(query.order_by(Statement.number)))
 

@@ -8,17 +8,17 @@ from typing import Any
 from flask import render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
-from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import actions, queries, rules
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ConversationForm
-from micro_projects.deliberation.viewpoints.groups import representing, results
-from micro_projects.deliberation.viewpoints.groups.picture import NAMES, picture
+from micro_projects.deliberation.viewpoints.groups import group_statistics, results
+from micro_projects.deliberation.viewpoints.groups.diagram import NAMES, picture
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -32,7 +32,7 @@ from micro_projects.web.transactions import begin_create
 @allow("viewpoint.read")
 def listing(place: str) -> Any:
     """Show a community's viewpoint surveys, newest first."""
-    community = places.place(place)
+    community = place_queries.place(place)
     rows = queries.of_place(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
         "deliberation/viewpoints/list.html",
@@ -54,11 +54,11 @@ def opening(place: str) -> Any:
 @allow("conversation.open")
 def opening_post(place: str) -> Any:
     """Open a viewpoint survey from the submitted form and redirect to it."""
-    form, community = ConversationForm(), places.place(place)
+    form, community = ConversationForm(), place_queries.place(place)
 
     def open_survey(at: datetime) -> str:
         """Open the viewpoint survey described in the form and return its code."""
-        proposal = proposals.by_code(form.proposal.data) if form.proposal.data else None
+        proposal = proposal_queries.by_code(form.proposal.data) if form.proposal.data else None
         seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
         fields = (
             form.question.data,
@@ -84,7 +84,7 @@ def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datet
 
 def _render_new_survey_form(place: str, form: ConversationForm, extra: Any = ()) -> str:
     """Render the form for opening a viewpoint survey; raises `Refused` without permission."""
-    community = places.place(place)
+    community = place_queries.place(place)
     require(may(get_actor(), "conversation.open", community.id, community.path), NOT_ALLOWED)
     return render_template("deliberation/viewpoints/new.html", place=community, form=form, extra=list(extra))
 
@@ -112,7 +112,9 @@ def conversation(code: str) -> Any:
         missing=rules.missing(survey.participants - waiting),
         statements=statements,
         text={statement.number: statement.text for statement in statements},
-        tokens=conduct.load_moderation_status({"statement": [statement.id for statement in statements]})
+        tokens=moderation_queries.load_moderation_status(
+            {"statement": [statement.id for statement in statements]}
+        )
         if actor
         else {},
         listed=entry is not None,
@@ -121,7 +123,7 @@ def conversation(code: str) -> Any:
         else None,
         worker=may(actor, "conversation.answer_for", survey.place_id, survey.path),
         fewest=rules.FEWEST + waiting,
-        smallest=representing.FEWEST,
+        smallest=group_statistics.FEWEST,
     )
 
 

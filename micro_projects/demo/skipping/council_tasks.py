@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from datetime import timedelta
 from functools import partial
 
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries as sessions
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import is_too_late_to_open
 from micro_projects.demo import meeting
@@ -65,11 +65,11 @@ def plan_convening(community: Community) -> Iterator[Task]:
     """Convene the council if a motion is on no agenda."""
     if any(
         motion.is_ready_by(community.now)
-        for motion in convening.due_motions(community.place_id, community.now)
+        for motion in convening_actions.due_motions(community.place_id, community.now)
     ):
         place = community.stage.cast.code
         day = community.now.astimezone(ZONE) + timedelta(
-            days=cycles.ruleset_of(community.place_id).convene_days + 1
+            days=cycle_queries.ruleset_of(community.place_id).convene_days + 1
         )
         yield community.plan_form(
             place, "moderator", f"/c/{place}/sessions/new", starts_at=f"{day:%Y-%m-%d}T09:00", venue=VENUE
@@ -111,7 +111,7 @@ def _chair_session(stage: Stage, code: str) -> None:
 def _choose_votes(stage: Stage, code: str) -> tuple[list[str], str] | None:
     """Return the members whose votes the chair can record now, and their choice."""
     with stage.app.app_context():
-        hall = halls.load_session_state(sessions.session(code))
+        hall = session_state.load_session_state(session_queries.session(code))
         motion = hall.voting
         if motion is None or motion.form == "secret":
             return None
@@ -128,8 +128,8 @@ def _choose_votes(stage: Stage, code: str) -> tuple[list[str], str] | None:
 def _plan_minutes(community: Community, session: CouncilSession) -> Iterator[Task]:
     """Draw the signers and collect their signatures."""
     code, minutes = session.code, minutes_actions.minutes_of(session)
-    url, corrections = f"/sessions/{code}/minutes", sessions.suggestions(session.id)
-    lines = [line for line in sessions.sign_lines(session.id) if line.round == minutes.round]
+    url, corrections = f"/sessions/{code}/minutes", session_queries.suggestions(session.id)
+    lines = [line for line in session_queries.sign_lines(session.id) if line.round == minutes.round]
     if any(correction.row.state == "open" for correction in corrections):
         return  # the scheduler finalises disputed minutes, with a reservation
     if minutes.lot_id is None and len(lines) == 1:

@@ -9,9 +9,9 @@ from sqlalchemy import exists, select
 
 from micro_projects.demo import notice_stops
 from micro_projects.demo.skipping.tasks import Community, Task
-from micro_projects.disclosure import desk_queries
+from micro_projects.disclosure import task_queries
 from micro_projects.disclosure.log.models import Notice, PostingReport, RandomDraw
-from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 
@@ -39,7 +39,7 @@ def plan_objections(community: Community) -> Iterator[Task]:
     for objection in db.session.scalars(query):
         handler_id, action = objection.handler_id, "/decide"
         if objection.office == "panel":
-            silent = (seat.person_id for seat in objections.panel(objection) if seat.outcome is None)
+            silent = (seat.person_id for seat in objection_queries.panel(objection) if seat.outcome is None)
             handler_id, action = next(silent, None), "/vote"
         if handler_id is None:
             continue
@@ -58,7 +58,7 @@ def plan_draws(community: Community) -> Iterator[Task]:
         RandomDraw.number_due_at <= community.now,
     )
     for lot in db.session.scalars(query):
-        if desk_queries.is_wanted(lot):
+        if task_queries.is_wanted(lot):
             yield Task(lot.code, partial(_enter_number, community, lot.id))
 
 

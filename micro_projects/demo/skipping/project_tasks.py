@@ -12,14 +12,14 @@ from micro_projects.demo import executing, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.execution.payments import conditions as payment_conditions
-from micro_projects.execution.procurement import queries as procurement
+from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import award_queries, parties
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.supervision.evaluations import queries as evaluations
-from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.evaluations import queries as evaluation_queries
+from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.rules import SEATS
 from micro_projects.supervision.oversight.visits.models import Inspection
@@ -34,7 +34,7 @@ _UNDER_CONTRACT = ("executing", "acceptance", "rectifying", "accepted", "settlin
 def _load_work(community: Community, project: Project) -> Work:
     """Return the record that the delivery steps need. The visitor is never among its supervisors."""
     work = Work(project.code, project.title, project.approved)
-    serving = oversight.serving(project.id) - community.visitor_ids
+    serving = oversight_queries.serving(project.id) - community.visitor_ids
     work.supervisors = [community.get_login(person_id) for person_id in sorted(serving)]
     if award := award_queries.award(project.id):
         work.contractor = community.get_login(award_queries.get_representative_id(award.contractor_id))
@@ -47,9 +47,9 @@ def plan_supervisors(community: Community) -> Iterator[Task]:
     for project in community.list_rows(
         Project, Project.state.in_(("funded", "procuring", "contracted", *_UNDER_CONTRACT))
     ):
-        code, call = project.code, oversight.supervision(project.id)
+        code, call = project.code, oversight_queries.supervision(project.id)
         if community.now < call.consent_until:
-            if (lacking := SEATS - oversight.consents(project.id)) > 0:
+            if (lacking := SEATS - oversight_queries.consents(project.id)) > 0:
                 url = f"/projects/{code}/supervise"
                 yield Task(
                     code, partial(community.invite_residents, lacking, url, "/supervise", declared="y")
@@ -72,7 +72,7 @@ def plan_procurement(community: Community) -> Iterator[Task]:
         )
         if not work.supervisors:
             continue
-        if contract := projects.contract(project.id):
+        if contract := project_queries.contract(project.id):
             if contract.starts_on <= community.now.astimezone(ZONE).date():
                 yield community.plan_form(code, "worker1", f"/projects/{code}/start")
         elif invitation is None or invitation.void_at:
@@ -82,7 +82,7 @@ def plan_procurement(community: Community) -> Iterator[Task]:
                 yield Task(code, partial(executing.award, stage, work))
         elif not work.contract:
             yield Task(code, partial(executing.choose_bidder, stage, work))
-        elif procurement.is_award_effective(project.id):
+        elif procurement_queries.is_award_effective(project.id):
             yield Task(code, partial(executing.sign_contract, stage, work, project.id))
 
 
@@ -90,13 +90,19 @@ def plan_building(community: Community) -> Iterator[Task]:
     """Visit each site, and take its next milestone a step further."""
     stage = community.stage
     for project in community.list_rows(Project, Project.state == "executing"):
-        code, work, contract = project.code, _load_work(community, project), projects.contract(project.id)
+        code, work, contract = (
+            project.code,
+            _load_work(community, project),
+            project_queries.contract(project.id),
+        )
         if contract is None or not work.supervisors:
             continue
         visitors = set(
             db.session.scalars(select(Inspection.by_id).where(Inspection.project_id == project.id))
         )
-        milestone = next((row for row in projects.milestones(contract.id) if row.state != "verified"), None)
+        milestone = next(
+            (row for row in project_queries.milestones(contract.id) if row.state != "verified"), None
+        )
         if visitors <= community.visitor_ids:
             yield Task(code, partial(watching.visit, stage, work))
         elif milestone is None:
@@ -113,11 +119,15 @@ def plan_acceptance(community: Community) -> Iterator[Task]:
     """Have finished work inspected, rectified and accepted."""
     stage = community.stage
     for project in community.list_rows(Project, Project.state.in_(("acceptance", "rectifying"))):
-        code, work, acceptance = project.code, _load_work(community, project), projects.acceptance(project.id)
+        code, work, acceptance = (
+            project.code,
+            _load_work(community, project),
+            project_queries.acceptance(project.id),
+        )
         if acceptance is None or not work.supervisors:
             continue
         if project.state == "rectifying":
-            for item in projects.check_items(acceptance.id):
+            for item in project_queries.check_items(acceptance.id):
                 url = f"/projects/{code}/acceptance/items/{item.number}"
                 if item.state == "failed":
                     yield Task(code, partial(executing.rectify_item, stage, work, url))
@@ -135,7 +145,7 @@ def plan_acceptance(community: Community) -> Iterator[Task]:
 def plan_payments(community: Community) -> Iterator[Task]:
     """Request, verify and release one payment of each project at a time, and then settle its account."""
     for project in community.list_rows(Project, Project.state.in_(_UNDER_CONTRACT)):
-        code, payments = project.code, projects.payments(project.id)
+        code, payments = project.code, project_queries.payments(project.id)
         pending = next((payment for payment in payments if payment.state in ("requested", "verified")), None)
         if parties.holds(project):
             continue
@@ -156,12 +166,12 @@ def plan_payments(community: Community) -> Iterator[Task]:
 
 def _find_claim(project: Project, now: datetime) -> tuple[str, Money] | None:
     """Return the purpose and amount of the next payment that the contractor can request."""
-    contract = projects.contract(project.id)
+    contract = project_queries.contract(project.id)
     if contract is None:
         return None
     if advance := payment_conditions.advance_left(contract):
         return "advance", advance
-    milestones = projects.milestones(contract.id)
+    milestones = project_queries.milestones(contract.id)
     # The last part waits for the acceptance, which fixes the late penalty.
     for milestone in milestones if project.state in ("accepted", "settling") else milestones[:-1]:
         if (
@@ -178,7 +188,7 @@ def plan_findings(community: Community) -> Iterator[Task]:
         role = finding.awaiting.split()[0]
         login = role if role in ("officer", "moderator", "finance", "district") else "worker1"
         if role == "contractor":
-            login = _load_work(community, projects.by_id(finding.about_id)).contractor
+            login = _load_work(community, project_queries.by_id(finding.about_id)).contractor
         yield community.plan_form(
             finding.code, login, f"/findings/{finding.code}", "/answer", text=FINDING_ANSWER
         )
@@ -187,11 +197,11 @@ def plan_findings(community: Community) -> Iterator[Task]:
 def plan_ratings(community: Community) -> Iterator[Task]:
     """Collect the answers that each evaluation lacks, on the drawn residents' paper questionnaires."""
     for project in community.list_rows(Project, Project.state == "evaluating"):
-        evaluation = evaluations.newest(project.id)
+        evaluation = evaluation_queries.newest(project.id)
         if evaluation is None or not evaluation.closes_at - LAST_DAYS <= community.now < evaluation.closes_at:
             continue
-        silent = evaluations.list_pending_invitees(evaluation.id)
-        answered = len(evaluations.list_invitees(evaluation.id)) - len(silent)
+        silent = evaluation_queries.list_pending_invitees(evaluation.id)
+        answered = len(evaluation_queries.list_invitees(evaluation.id)) - len(silent)
         slips = [line.asked.slip for line in silent if line.person_id not in community.visitor_ids]
         url = f"/projects/{project.code}/evaluation/enter"
         for number, slip in zip(range(answered, RATINGS), slips, strict=False):

@@ -7,11 +7,11 @@ from functools import partial
 
 from sqlalchemy import exists, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.deliberation.discussion.questions import queries as questions
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.demo import deliberating, funding, proposing, resolving
 from micro_projects.demo.ideas import Idea
@@ -20,11 +20,11 @@ from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
 from micro_projects.extensions import db
-from micro_projects.proposals import late, told_queries
-from micro_projects.proposals.conditions import queries as conditions
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals import expired_drafts, notice_queries
+from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds.models import RollMark, Round
 from micro_projects.web.formatting import ZONE
 
@@ -42,7 +42,7 @@ BALLOTS = 20
 
 def plan_batches(community: Community) -> Iterator[Task]:
     """Open a batch that the council has agreed, or a new one if the visitor's proposal waits in the pool."""
-    place, batches = community.stage.cast.code, cycles.of_place(community.place_id)
+    place, batches = community.stage.cast.code, cycle_queries.of_place(community.place_id)
     for batch in batches:
         if batch.state == "moved":
             yield community.plan_form(batch.code, "officer", f"/c/{place}/{batch.slug}/open")
@@ -50,11 +50,12 @@ def plan_batches(community: Community) -> Iterator[Task]:
         Proposal, Proposal.state == "pooled", Proposal.author_id.in_(community.visitor_ids)
     )
     if not waiting or any(
-        batch.state in ("planned", "moved") or not late.over(batch, community.now) for batch in batches
+        batch.state in ("planned", "moved") or not expired_drafts.over(batch, community.now)
+        for batch in batches
     ):
         return
     latest = next(batch for batch in batches if batch.state != "dropped")
-    if cycles.is_year_over(latest, community.now):
+    if cycle_queries.is_year_over(latest, community.now):
         year = max(latest.year + 1, community.now.astimezone(ZONE).year)
         yield Task(place, Year(community.stage, year).plan_cycle)
     else:
@@ -64,7 +65,7 @@ def plan_batches(community: Community) -> Iterator[Task]:
 def plan_support(community: Community) -> Iterator[Task]:
     """Find the supporters that each submitted proposal lacks."""
     for proposal in community.list_rows(Proposal, Proposal.state == "submitted"):
-        lacking = proposals.cycle_of(proposal).pack.seconders - proposal.seconds
+        lacking = proposal_queries.cycle_of(proposal).pack.seconders - proposal.seconds
         yield Task(
             proposal.code,
             partial(community.invite_residents, lacking, f"/proposals/{proposal.code}", "/second"),
@@ -74,7 +75,7 @@ def plan_support(community: Community) -> Iterator[Task]:
 def plan_screening(community: Community) -> Iterator[Task]:
     """Pass proposals at screening, filling in a missing category or estimate."""
     for proposal in community.list_rows(Proposal, Proposal.state == "seconded"):
-        pack, idea = proposals.cycle_of(proposal).pack, _assess(proposal)
+        pack, idea = proposal_queries.cycle_of(proposal).pack, _assess(proposal)
         fields = {"reason": FIT}
         if not proposal.kind:
             fields["kind"] = idea.kind
@@ -87,7 +88,7 @@ def plan_screening(community: Community) -> Iterator[Task]:
 
 def _assess(proposal: Proposal) -> Idea:
     """Return the category and price that simulated staff give a proposal."""
-    pack, title = proposals.cycle_of(proposal).pack, proposal.title
+    pack, title = proposal_queries.cycle_of(proposal).pack, proposal.title
     known = KNOWN.get(title)
     if known and known.price and (known.kind, known.estimate * 100) == (proposal.kind, proposal.estimate.fen):
         return known
@@ -106,9 +107,9 @@ def plan_answers(community: Community) -> Iterator[Task]:
         SubjectRow.place_id == community.place_id, ~exists().where(Answer.question_id == Question.id)
     )
     for question in db.session.scalars(query):
-        proposal = proposals.by_id(question.proposal_id)
+        proposal = proposal_queries.by_id(question.proposal_id)
         is_visitors = question.to_role == "author" and proposal.author_id in community.visitor_ids
-        if not is_visitors and not questions.is_hidden(question.id):
+        if not is_visitors and not question_queries.is_hidden(question.id):
             login = "worker1" if question.to_role in ("worker", "author") else question.to_role
             yield community.plan_form(
                 proposal.code, login, f"/questions/{question.token}/answer", text=ANSWER
@@ -118,7 +119,7 @@ def plan_answers(community: Community) -> Iterator[Task]:
 def plan_opinions(community: Community) -> Iterator[Task]:
     """Give the professional opinions that the current text of each proposal lacks."""
     for proposal in community.list_rows(Proposal, Proposal.state.in_(("deliberating", "advanced"))):
-        code, given = proposal.code, opinions.get_current_opinions(proposal)
+        code, given = proposal.code, opinion_queries.get_current_opinions(proposal)
         if given.assessed is None and proposal.state == "deliberating":
             idea = _assess(proposal)
             yield Task(code, partial(deliberating.opine, community.stage, code, idea.price, idea.counted))
@@ -134,8 +135,10 @@ def plan_top_ups(community: Community) -> Iterator[Task]:
         Proposal, Proposal.state == "advanced", Proposal.author_id.in_(community.visitor_ids)
     )
     for proposal in own[-1:]:
-        batch = proposals.cycle_of(proposal)
-        lacking = (opinions.price(proposal.id) or proposal.estimate) - voting_hooks.get_round_budget(batch.id)
+        batch = proposal_queries.cycle_of(proposal)
+        lacking = (
+            opinion_queries.price(proposal.id) or proposal.estimate
+        ) - voting_hookspecs.get_round_budget(batch.id)
         if lacking.fen > 0:
             base = "/c/{place}/{year}".format(**batch.url_args)
             document = f"青财预〔{batch.year}〕{community.now:%j%H}号"
@@ -149,7 +152,7 @@ def plan_top_ups(community: Community) -> Iterator[Task]:
 def plan_conditions(community: Community) -> Iterator[Task]:
     """Record the ballot conditions of proposals that the council has advanced."""
     for proposal in community.list_rows(Proposal, Proposal.state == "advanced"):
-        if set(conditions.unmet(proposal)) - {"legality"}:
+        if set(condition_queries.unmet(proposal)) - {"legality"}:
             yield Task(proposal.code, partial(deliberating.meet_conditions, community.stage, proposal.code))
 
 
@@ -199,5 +202,5 @@ def _cast_ballots(stage: Stage, code: str, ballots: dict[str, list[str]]) -> Non
 def plan_approvals(community: Community) -> Iterator[Task]:
     """Approve the winners whose notice has taken effect."""
     for proposal in community.list_rows(Proposal, Proposal.state == "selected"):
-        if told_queries.get_result_release_time(proposal.id):
+        if notice_queries.get_result_release_time(proposal.id):
             yield Task(proposal.code, partial(resolving.approve, community.stage, proposal.code, proposal.id))

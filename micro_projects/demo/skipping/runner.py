@@ -8,16 +8,16 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing
 from datetime import timedelta
 
-from micro_projects.community.people import queries as people
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.people import queries as people_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import phases
 from micro_projects.demo.phases import PHASES, Position
 from micro_projects.demo.skipping import council_tasks, notice_tasks, project_tasks, proposal_tasks
 from micro_projects.demo.skipping.tasks import Community, Task
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Stuck
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.web.formatting import ZONE
 
 log = logging.getLogger(__name__)
@@ -97,7 +97,7 @@ class _Skip:
         self.start, self.batch_id = start.phase, start.batch.id
         proposal = start.proposal
         self.proposal_id = proposal.id if proposal and proposal.author_id in community.visitor_ids else None
-        actor = people.actor(person_id, community.now) if person_id else None
+        actor = people_queries.actor(person_id, community.now) if person_id else None
         self.is_moderator = actor is not None and actor.holds(frozenset({"moderator"}), start.batch.path)
         self.failures: Counter[tuple[Planner, str]] = Counter()
         self.last_failure = ""
@@ -122,8 +122,8 @@ class _Skip:
     def _locate(self) -> Position:
         """Return the present position of the followed proposal or batch."""
         if self.proposal_id is not None:
-            return phases.locate_proposal(proposals.by_id(self.proposal_id), self.community.now)
-        return phases.locate_batch(cycles.by_id(self.batch_id), self.community.now)
+            return phases.locate_proposal(proposal_queries.by_id(self.proposal_id), self.community.now)
+        return phases.locate_batch(cycle_queries.by_id(self.batch_id), self.community.now)
 
     def _has_arrived(self) -> bool:
         """Return whether to stop. A moderator also stops at the session, and a supervisor on the building site."""
@@ -132,7 +132,7 @@ class _Skip:
             if PHASES.index(phase) <= PHASES.index(self.start):
                 return phase == "ended"
             if phase == "building":
-                return any(map(oversight.supervised_by, self.community.visitor_ids))
+                return any(map(oversight_queries.supervised_by, self.community.visitor_ids))
             return phase in STOPS or (phase == "council" and self.is_moderator)
 
     def _run_tasks(self, community: Community, planners: Sequence[Planner]) -> int:
@@ -162,7 +162,7 @@ class _Skip:
     def _is_needed(self, planner: Planner, task: Task) -> bool:
         """Return whether the skip cannot go on without a task."""
         with self.stage.app.app_context():
-            position, proposal = self._locate(), proposals.find(task.code)
+            position, proposal = self._locate(), proposal_queries.find(task.code)
             if proposal is None:  # a session or a batch, which delivery does not wait for
                 is_undecided = PHASES.index(position.phase) < PHASES.index("decided")
                 return is_undecided and planner is not project_tasks.plan_findings

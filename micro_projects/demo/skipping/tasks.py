@@ -10,9 +10,9 @@ from typing import TypeVar
 
 from sqlalchemy import ColumnElement, select
 
-from micro_projects.community.journal.models import IsSubject, SubjectRow
+from micro_projects.community.audit_trail.models import IsSubject, SubjectRow
 from micro_projects.community.people.models import Account
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import phases
 from micro_projects.demo.founding import RESIDENTS
 from micro_projects.demo.stage import Stage
@@ -37,7 +37,7 @@ class Community:
     def __init__(self, stage: Stage, person_id: int | None) -> None:
         """Prepare the community of `stage`; `person_id` is whoever asked for the skip."""
         self.stage = stage
-        self.place_id = places.place(stage.cast.code).id
+        self.place_id = place_queries.place(stage.cast.code).id
         self.visitor_ids = phases.list_visitor_ids(stage.cast, person_id)
         taken = {self.get_login(visitor_id) for visitor_id in self.visitor_ids}
         logins = (f"resident{number:02d}" for number in range(RESIDENTS, 0, -1))

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_urgent_throttled
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_urgent_throttled
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.boards import queries, rules
 from micro_projects.disclosure.boards.models import DamageReport
 from micro_projects.disclosure.boards.queries import PostedCopy
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.extensions.queries import awaits_extension
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.periods.queries import awaits_extension
-from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -47,7 +47,7 @@ def report_damage(by: Actor, notice: Notice, hung: PostedCopy, what: str, now: d
         return
     require(all(report.told_by != by.id for report in pending_reports), rules.TOLD_ALREADY)
     db.session.add(DamageReport(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
-    journal.write_audit_entry(by, "notice.tell_down", _get_notice_owner(notice), now, notice=notice.code)
+    audit_trail.write_audit_entry(by, "notice.tell_down", _get_notice_owner(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
     send_urgent_throttled(
         workers,
@@ -71,7 +71,7 @@ def record_inspection(by: Actor, notice: Notice, hung: PostedCopy, down: bool, n
         return
     for report in pending_reports:
         report.seen_by, report.seen_at, report.found = by.id, now, False
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=False
     )
 
@@ -100,12 +100,12 @@ def _confirm_damage(
             "since": since.isoformat(),
         },
     )
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=True
     )
 
 
 def _get_notice_owner(notice: Notice) -> Subject:
     """Return a reference to the cycle or project that a notice is filed under."""
-    entry = notices.entry_of(notice)
+    entry = log_queries.entry_of(notice)
     return Subject(entry.subject_kind or "", entry.subject_id or 0)

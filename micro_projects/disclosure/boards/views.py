@@ -9,14 +9,13 @@ from flask_babel import gettext as _
 from wtforms import SelectChoice
 
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.boards import actions as down_actions
-from micro_projects.disclosure.boards import queries as down_queries
-from micro_projects.disclosure.boards import rules as down_rules
+from micro_projects.disclosure.boards import actions, rules
+from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.boards.queries import PostedCopy
 from micro_projects.disclosure.forms import DamageReportForm
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices import showing
+from micro_projects.disclosure.notices import display
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor
@@ -32,7 +31,7 @@ def down_form(code: str) -> Any:
     """Show the form for reporting a posted notice as missing or damaged."""
     notice = queries.notice(code)
     return _render_damage_form(
-        notice, _fill_choices(DamageReportForm(), down_queries.list_posted_copies(notice.id))
+        notice, _fill_choices(DamageReportForm(), board_queries.list_posted_copies(notice.id))
     )
 
 
@@ -41,10 +40,10 @@ def down_form(code: str) -> Any:
 def tell_down(code: str) -> Any:
     """Handle a report that a posted notice is missing or damaged."""
     notice = queries.notice(code)
-    form = _fill_choices(DamageReportForm(), down_queries.list_posted_copies(notice.id))
+    form = _fill_choices(DamageReportForm(), board_queries.list_posted_copies(notice.id))
     return handle_form(
         form,
-        lambda at: down_actions.report_damage(
+        lambda at: actions.report_damage(
             get_actor(), notice, _get_posted_copy(notice, int(form.sheet.data)), form.what.data, at
         ),
         lambda refused: _render_damage_form(notice, form, refused),
@@ -62,7 +61,7 @@ def look_down(code: str, nth: int, word: str) -> Any:
         posted_copy = _get_posted_copy(notice, nth)
         if word == "hangs" and posted_copy.hints:
             require_unchanged(_serialise_pending_report_ids(posted_copy.report.id))
-        down_actions.record_inspection(get_actor(), notice, posted_copy, word == "down", at)
+        actions.record_inspection(get_actor(), notice, posted_copy, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
 
 
@@ -78,13 +77,13 @@ def _serialise_pending_report_ids(report_id: int) -> str:
     """Return the ids of the pending damage reports on a posted notice as one string, to be hashed for detecting
     changes.
     """
-    return str([report.id for report in down_queries.list_pending_reports(report_id)])
+    return str([report.id for report in board_queries.list_pending_reports(report_id)])
 
 
 def _get_posted_copy(notice: Notice, nth: int) -> PostedCopy:
     """Return the `nth` posted copy of a notice, counting from 1. Raises `Refused` if there is none."""
-    copies = down_queries.list_posted_copies(notice.id)
-    return require_found(copies[nth - 1] if 0 < nth <= len(copies) else None, down_rules.NOT_HANGING)
+    copies = board_queries.list_posted_copies(notice.id)
+    return require_found(copies[nth - 1] if 0 < nth <= len(copies) else None, rules.NOT_HANGING)
 
 
 def _fill_choices(form: DamageReportForm, copies: Any) -> DamageReportForm:
@@ -96,7 +95,7 @@ def _fill_choices(form: DamageReportForm, copies: Any) -> DamageReportForm:
         for nth, posted_copy in enumerate(copies, 1)
         if posted_copy.found is None
     ]
-    form.what.choices = [SelectChoice(key, _(label)) for key, label in down_rules.WHAT.items()]
+    form.what.choices = [SelectChoice(key, _(label)) for key, label in rules.WHAT.items()]
     if len(form.sheet.choices) == 1 and not form.sheet.data:
         form.sheet.data = form.sheet.choices[0].value
     return form
@@ -108,7 +107,7 @@ def _render_damage_form(notice: Notice, form: DamageReportForm, refused: Refused
         "disclosure/down.html",
         notice=notice,
         form=form,
-        title=showing.title(notice),
+        title=display.title(notice),
         works=may(get_actor(), "notice.look_down", notice.place_id, notice.path),
         extra=format_refusal_lines(refused),
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.disclosure.facts import ending_labels, voting_labels
+from micro_projects.disclosure.facts import completion_labels, voting_labels
 from micro_projects.kernel.refusal import N_
 
 LABELS = voting_labels.LABELS | {
@@ -405,4 +405,4 @@ LABELS = voting_labels.LABELS | {
     "yes": N_("赞成"),
     "zone": N_("时区"),
 }
-LABELS |= ending_labels.LABELS
+LABELS |= completion_labels.LABELS

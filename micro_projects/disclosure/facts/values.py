@@ -10,10 +10,10 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.disclosure.facts.own_parts import RedactedText
-from micro_projects.disclosure.facts.part_words import part_name
-from micro_projects.disclosure.facts.places import CHANGES, ENDS, LABELS_AT, SHARES, TENTHS
-from micro_projects.disclosure.facts.words import LABELS, LONG, MONEY
+from micro_projects.disclosure.facts.context_labels import CHANGES, ENDS, LABELS_AT, SHARES, TENTHS
+from micro_projects.disclosure.facts.key_types import LABELS, LONG, MONEY
+from micro_projects.disclosure.facts.part_labels import part_name
+from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_

@@ -17,21 +17,21 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_not_null, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
-from micro_projects.disclosure.boards import models as down_models
+from micro_projects.disclosure.boards import models as board_models
+from micro_projects.disclosure.extensions import models as extension_models
+from micro_projects.disclosure.extensions import uptime_models
 from micro_projects.disclosure.objections import models as objection_models
-from micro_projects.disclosure.periods import models as extension_models
-from micro_projects.disclosure.periods import uptime_models
+from micro_projects.disclosure.printouts import models as printout_models
 from micro_projects.disclosure.redactions.models import Redaction  # noqa: F401
-from micro_projects.disclosure.sheets import models as sheet_models
-from micro_projects.disclosure.signing import models as log_models
+from micro_projects.disclosure.signing import models as signing_models
 from micro_projects.extensions import Base
 
 __all__ = [
-    "down_models",
+    "board_models",
     "extension_models",
-    "log_models",
     "objection_models",
-    "sheet_models",
+    "printout_models",
+    "signing_models",
     "uptime_models",
 ]  # imported to register their tables
 
@@ -249,7 +249,10 @@ def build_not_released_sql(kind: str, *, since: str = "") -> str:
 
     If `since` names a column, it is also true if no notice other than supplements was posted from that time on.
     """
-    notices_sql = f"notice_subject s JOIN notice n ON n.id = s.notice_id AND s.subject_id = NEW.id AND n.kind = '{kind}'"
+    notices_sql = (
+        f"notice_subject s JOIN notice n ON n.id = s.notice_id "
+        f"AND s.subject_id = NEW.id AND n.kind = '{kind}'"
+    )
     unreleased_sql = (
         "NOT EXISTS (SELECT 1 FROM notice_subject r WHERE r.subject_id = NEW.id AND r.released_at IS NOT NULL "  # noqa: S608 # nosec B608 - ours
         f"AND r.notice_id = (SELECT MAX(n.id) FROM {notices_sql}))"

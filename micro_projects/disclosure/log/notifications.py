@@ -6,16 +6,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.journal import interested as parts
-from micro_projects.community.letters import passing_on
-from micro_projects.community.letters.actions import batch_notifications, send_notification
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.audit_trail import interested_parties
+from micro_projects.community.inbox import offline_residents
+from micro_projects.community.inbox.actions import batch_notifications, send_notification
 from micro_projects.community.people.queries import holders
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries
-from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
@@ -72,7 +72,7 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
         objection for objection in decided if objection.state == "rejected" and objection.channel != "web"
     ]
     if unreached := set(
-        passing_on.without_address([objection.person_id for objection in offline_rejections])
+        offline_residents.without_address([objection.person_id for objection in offline_rejections])
     ):
         messages = [
             (
@@ -82,7 +82,7 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
             for objection in offline_rejections
             if objection.person_id in unreached
         ]
-        passing_on.ask_workers(notice.path, messages, now)
+        offline_residents.ask_workers(notice.path, messages, now)
 
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
@@ -95,7 +95,9 @@ def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -
 
 def interested(notice: Notice) -> set[int]:
     """Return the ids of people with an interest in a notice's subjects: authors, contractors and relatives."""
-    return parts.in_any(Subject(item.subject.kind, item.subject.id) for item in queries.subjects(notice.id))
+    return interested_parties.in_any(
+        Subject(item.subject.kind, item.subject.id) for item in queries.subjects(notice.id)
+    )
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
@@ -103,10 +105,10 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
 
     Workers are notified too if the reason is that it was not posted.
     """
-    people = interested(notice) | disclosure_hooks.find_possible_appellants(notice)
+    people = interested(notice) | disclosure_hookspecs.find_possible_appellants(notice)
     if reason == "unposted":
         people |= {holder.person_id for holder in holders(notice.path, now, ("worker",))}
-    notify_of_end_time(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
+    notify_of_end_time(people, objection_queries.open_objectors(notice.id), EXTENDED[reason], notice, now)
 
 
 def notify_of_end_time(
@@ -117,7 +119,9 @@ def notify_of_end_time(
     The notification is marked private for anyone who receives it only as a confidential objector.
     """
     facts = {"notice": notice.code, "ends": notice.ends_at}
-    shielded = (objectors & objections.objectors(notice.id, shielded=True)) - people if objectors else set()
+    shielded = (
+        (objectors & objection_queries.objectors(notice.id, shielded=True)) - people if objectors else set()
+    )
     send_notification(
         (people | objectors) - shielded, build_message(msgid, **facts), _build_notice_url(notice), now
     )
@@ -131,8 +135,8 @@ def notify_of_end_time(
 
 def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
     """Notify the people interested in a subject that its notice hold was released."""
-    if journal_hooks.find_interested_people.is_implemented(subject.kind):
-        people = set(journal_hooks.find_interested_people(subject.kind, subject.id))
+    if audit_trail_hookspecs.find_interested_people.is_implemented(subject.kind):
+        people = set(audit_trail_hookspecs.find_interested_people(subject.kind, subject.id))
         send_notification(
             people,
             build_message(RELEASED, what=build_message(KINDS[notice.kind].name), subject=title),
@@ -142,7 +146,9 @@ def released(notice: Notice, subject: Subject, title: str, now: datetime) -> Non
 
 
 def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
-    """Notify `people` that an objection is holding back the subject `notify_about_objection`, without naming the objector."""
+    """Notify `people` that an objection is holding back the subject `notify_about_objection`, without naming the
+    objector.
+    """
     send_notification(
         people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
     )

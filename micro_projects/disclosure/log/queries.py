@@ -9,10 +9,10 @@ from typing import NamedTuple
 from sqlalchemy import Executable, Select, SQLColumnExpression, case, exists, func, literal, or_, select
 from sqlalchemy.sql.elements import ColumnElement
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log import population
+from micro_projects.disclosure.log import draw_population
 from micro_projects.disclosure.log.models import (
     SUPPLEMENT_BEGINS,
     ContentPart,
@@ -411,7 +411,7 @@ def draws_sharing_number(lot: RandomDraw) -> Sequence[RandomDraw]:
 
 def draw_entrants(lot_id: int) -> Sequence[DrawEntrant]:
     """Return a draw's entrants in drawn order, or by code if it is not drawn yet."""
-    if packed_entrants := population.load_packed_entrants(lot_id):
+    if packed_entrants := draw_population.load_packed_entrants(lot_id):
         return [
             DrawEntrant(lot_id=lot_id, code=code, member_id=member)
             for code, member in packed_entrants.items()

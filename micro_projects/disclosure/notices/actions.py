@@ -8,25 +8,25 @@ from typing import Any
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal import interested
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import queries as letter_queries
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail import interested_parties
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.places import calendar_rules
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db import bulk
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.boards import queries as down_queries
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.boards import queries as board_queries
+from micro_projects.disclosure.extensions import actions as extension_actions
+from micro_projects.disclosure.extensions import queries as extension_queries
+from micro_projects.disclosure.extensions import rules as extension_rules
 from micro_projects.disclosure.log import notifications, queries, rules
-from micro_projects.disclosure.log.disclosing import current_log, disclose
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
+from micro_projects.disclosure.log.writer import current_log, disclose
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
-from micro_projects.disclosure.periods import actions as extension_actions
-from micro_projects.disclosure.periods import queries as extension_queries
-from micro_projects.disclosure.periods import rules as extension_rules
-from micro_projects.disclosure.sheets import queries as sheet_queries
-from micro_projects.disclosure.sheets import rules as sheet_rules
+from micro_projects.disclosure.printouts import queries as printout_queries
+from micro_projects.disclosure.printouts import rules as printout_rules
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -57,10 +57,10 @@ def post_notice(
     back. A `simplified` notice has the period of the simplified procedure.
     """
     assert owner.cycle_id is not None
-    days = cycles.by_id(owner.cycle_id).pack.for_procedure(simplified).notice_days.get(kind)
+    days = cycle_queries.by_id(owner.cycle_id).pack.for_procedure(simplified).notice_days.get(kind)
     if simplified:
         facts = {**facts, "simplified": True}
-    calendar = places.calendar()
+    calendar = place_queries.calendar()
     period = calendar_rules.notice_period(now, days, calendar) if days else None
     number = queries.next_number(owner.code, kind)
     code = f"{owner.code}-{kind}" + (f".{number}" if number > 1 else "")
@@ -90,9 +90,9 @@ def post_notice(
     # the old notice is in an earlier log, so nothing else marks it as replaced
     if supersedes and entry.supersedes is None:
         shut_gates([supersedes], [subject.id for subject in subjects])
-    journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
+    audit_trail.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
     notifications.posted(notice, _group_recipients_by_title(subjects), now)
-    disclosure_hooks.notice_posted.emit(notice, subjects, now)
+    disclosure_hookspecs.notice_posted.emit(notice, subjects, now)
     return notice
 
 
@@ -105,9 +105,9 @@ def _get_superseded_index(corrected: Notice | None) -> int | None:
 
 def _group_recipients_by_title(subjects: Sequence[Subject]) -> dict[str, set[int]]:
     """Return the ids of the people to notify (authors, contractors, relatives), by subject title."""
-    titles = letter_queries.titles(subjects)
+    titles = inbox_queries.titles(subjects)
     recipients: dict[str, set[int]] = {}
-    for subject_id, people in interested.find_by_subject(subjects).items():
+    for subject_id, people in interested_parties.find_by_subject(subjects).items():
         recipients.setdefault(titles[subject_id], set()).update(people)
     return recipients
 
@@ -162,13 +162,13 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     A late or repeated posting may extend the period. Raises `Refused` if the PDF or the photo is missing.
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
-    sheet_hash = sheet_queries.hash_of(notice.id)
-    require(sheet_hash is not None, sheet_rules.NO_SHEET_YET)
+    sheet_hash = printout_queries.hash_of(notice.id)
+    require(sheet_hash is not None, printout_rules.NO_SHEET_YET)
     assert sheet_hash is not None
-    photo_hash = sheet_queries.photo_hash(file_id)
-    require(photo_hash is not None, sheet_rules.NO_PHOTO)
+    photo_hash = printout_queries.photo_hash(file_id)
+    require(photo_hash is not None, printout_rules.NO_PHOTO)
     assert photo_hash is not None
-    is_first, down_since = not extension_queries.reported(notice.id), down_queries.down_since(notice)
+    is_first, down_since = not extension_queries.reported(notice.id), board_queries.down_since(notice)
     db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
     _disclose_and_audit(
         by, notice, "notice.posted", POSTED, now, board=board, photo=photo_hash.hex(), sheet=sheet_hash.hex()
@@ -216,14 +216,14 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         )
         .values(released_at=now)
     )
-    journal.write_audit_entry(by, "notice.release", subject, now, notice=notice.code)
-    was_waiting = not disclosure_hooks.check_waits_for_notice.is_implemented(
+    audit_trail.write_audit_entry(by, "notice.release", subject, now, notice=notice.code)
+    was_waiting = not disclosure_hookspecs.check_waits_for_notice.is_implemented(
         subject.kind
-    ) or disclosure_hooks.check_waits_for_notice(subject.kind, subject.id, notice)
+    ) or disclosure_hookspecs.check_waits_for_notice(subject.kind, subject.id, notice)
     if was_waiting:
-        notifications.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
+        notifications.released(notice, subject, inbox_queries.titles([subject])[subject.id], now)
     _disclose_release(notice, subject, RELEASED if was_waiting else rules.ONLY_OVER, now)
-    disclosure_hooks.notice_released.emit(subject.kind, subject.id, notice.kind, by, now)
+    disclosure_hookspecs.notice_released.emit(subject.kind, subject.id, notice.kind, by, now)
 
 
 def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
@@ -327,7 +327,7 @@ def _disclose_and_audit(
 ) -> None:
     """Publish a log entry of `kind` about a notice and record the action in the audit trail."""
     _disclose_about_notice(notice, kind, msgid, now, **facts)
-    journal.write_audit_entry(by, kind, _get_notice_owner(notice), now, notice=notice.code)
+    audit_trail.write_audit_entry(by, kind, _get_notice_owner(notice), now, notice=notice.code)
 
 
 def _get_notice_owner(notice: Notice) -> Subject:

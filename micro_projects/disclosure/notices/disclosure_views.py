@@ -8,14 +8,14 @@ from typing import Any
 from flask import Response, render_template, request
 
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.part_words import part_name, part_sort_key
-from micro_projects.disclosure.log import machine_form, rules
-from micro_projects.disclosure.notices import correcting, page_queries, showing
+from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.facts.part_labels import part_name, part_sort_key
+from micro_projects.disclosure.log import entry_json, rules
+from micro_projects.disclosure.notices import correction_history, display, page_queries
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.disclosure.redactions import views as redaction_views
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
@@ -31,17 +31,17 @@ def disclosure(log: str, index: int) -> Any:
     leaf = page_queries.load_entry_page(log, index)
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
-    chain = correcting.chain(leaf.entry)
+    chain = correction_history.chain(leaf.entry)
     before = next((version for version in chain if version.index == leaf.entry.supersedes), None)
-    checkpoint = log_queries.covering(leaf.log.id, index)
+    checkpoint = signing_queries.covering(leaf.log.id, index)
     return render_template(
         "disclosure/disclosure.html",
         **leaf._asdict(),
-        sentence=showing.sentence(leaf.entry),
-        kind_name=showing.kind_name(leaf.entry.kind),
-        glance=facts_view.overview(facts or {}),
-        block=showing.content(leaf.entry.kind, facts or {}),
-        pack=showing.format_ruleset(facts or {}),
+        sentence=display.sentence(leaf.entry),
+        kind_name=display.kind_name(leaf.entry.kind),
+        glance=fact_layout.overview(facts or {}),
+        block=display.content(leaf.entry.kind, facts or {}),
+        pack=display.format_ruleset(facts or {}),
         parts=parts,
         manifest={
             item["name"]: item
@@ -53,7 +53,9 @@ def disclosure(log: str, index: int) -> Any:
         chain=chain,
         before=before,
         after=[version for version in chain if version.supersedes == leaf.entry.index],
-        changes=correcting.changes(page_queries.parts(before), parts, leaf.entry.kind) if before else [],
+        changes=correction_history.changes(page_queries.parts(before), parts, leaf.entry.kind)
+        if before
+        else [],
         withheld=redaction_queries.of_entry(leaf.entry.log_id, leaf.entry.index),
         may_withhold=redaction_rules.may_be_withheld(leaf.entry.kind)
         and may(get_actor_or_none(), "redaction.request", leaf.entry.place_id, leaf.entry.path),
@@ -61,8 +63,8 @@ def disclosure(log: str, index: int) -> Any:
         part_name=part_name,
         at=now(),
         signed=checkpoint,
-        ended=checkpoint is None and log_queries.has_ended(leaf.log.id),
-        showing=showing,
+        ended=checkpoint is None and signing_queries.has_ended(leaf.log.id),
+        showing=display,
     )
 
 
@@ -71,8 +73,8 @@ def disclosure(log: str, index: int) -> Any:
 def disclosure_json(log: str, index: int) -> Any:
     """Return a log entry as JSON with its manifest and salted parts (docs/reference/log-format.md)."""
     leaf = page_queries.load_entry_page(log, index)
-    body = machine_form.serialise_entry(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
-    return _add_cors_and_etag(Response(body, mimetype="application/json"), machine_form.compute_etag(body))
+    body = entry_json.serialise_entry(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
+    return _add_cors_and_etag(Response(body, mimetype="application/json"), entry_json.compute_etag(body))
 
 
 @bp.get("/disclosures/<log>/batch/<int:number>.jsonl")
@@ -80,11 +82,11 @@ def disclosure_json(log: str, index: int) -> Any:
 def batch(log: str, number: int) -> Any:
     """Return batch `number` of a log, up to 256 entries, as JSON Lines; 404 if the batch is empty."""
     row = page_queries.log(log)
-    size = machine_form.batch_size(row, number)
+    size = entry_json.batch_size(row, number)
     require(size > 0, rules.NO_ENTRY)
-    response = _add_cors_and_etag(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
+    response = _add_cors_and_etag(Response(mimetype="application/jsonl"), entry_json.batch_tag(row, number))
     if response.status_code == 200:  # not streamed: a verifier would treat a truncated response as a fault
-        response.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
+        response.set_data(b"".join(entry_json.batch(row.id, row.code, number, size)))
     return response
 
 
@@ -98,7 +100,7 @@ def part(log: str, index: int, name: str) -> Any:
     response = Response(content_part.body, mimetype=content_part.media)
     save_as(response, f"{log}-{index}-{name}")
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
-    return _add_cors_and_etag(response, machine_form.compute_etag(content_part.body))
+    return _add_cors_and_etag(response, entry_json.compute_etag(content_part.body))
 
 
 def _add_cors_and_etag(response: Response, etag: str) -> Response:

@@ -11,16 +11,17 @@ from typing import Any, NamedTuple, TypeVar
 from sqlalchemy import Executable, Select, String, and_, case, cast, false, func, or_, select
 
 from micro_projects.community.files.models import File
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.models import Person
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.boards import queries as down_queries
+from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.boards.models import DamageReport
-from micro_projects.disclosure.facts import own_parts
-from micro_projects.disclosure.log import population
+from micro_projects.disclosure.extensions.uptime_models import Outage
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log import draw_population
 from micro_projects.disclosure.log.models import (
     ContentPart,
     DrawEntrant,
@@ -33,8 +34,7 @@ from micro_projects.disclosure.log.models import (
 )
 from micro_projects.disclosure.log.rules import NO_ENTRY, NO_LOG, NO_LOT, NO_NOTICE_FOUND
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
-from micro_projects.disclosure.periods.uptime_models import Outage
-from micro_projects.disclosure.sheets.models import NoticeSheet
+from micro_projects.disclosure.printouts.models import NoticeSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject, SubjectLink
@@ -118,7 +118,7 @@ def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
         for name, text_part in disclosed.items()
         if text_part.media == "text/plain"
     }
-    facts: dict[str, Any] = own_parts.put_together(json.loads(part.body), texts)
+    facts: dict[str, Any] = redactable_parts.put_together(json.loads(part.body), texts)
     return facts
 
 
@@ -129,8 +129,8 @@ def described(subjects: Iterable[Subject]) -> dict[int, SubjectLink]:
         ids[subject.kind].append(subject.id)
     descriptions: dict[int, SubjectLink] = {}
     for kind, subject_ids in ids.items():
-        if letter_hooks.describe_subjects.is_implemented(kind):
-            descriptions |= letter_hooks.describe_subjects(kind, subject_ids)
+        if inbox_hookspecs.describe_subjects.is_implemented(kind):
+            descriptions |= inbox_hookspecs.describe_subjects(kind, subject_ids)
     return descriptions
 
 
@@ -156,7 +156,7 @@ def _select_posting_reports(notice_id: int) -> Executable:
     """
     query = (
         select(
-            PostingReport, File, Person.public_name, DamageReport, down_queries.select_pending_report_count()
+            PostingReport, File, Person.public_name, DamageReport, board_queries.select_pending_report_count()
         )
         .join(Person, Person.id == PostingReport.by_id)
         .outerjoin(File, File.id == PostingReport.file_id)
@@ -232,7 +232,7 @@ def _select_notice_list(path: str, now: datetime, last_rank: int, last_id: int, 
     return (
         select(Notice, LogEntry, rank, open_count)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
-        .where(Notice.place_id.in_(places.ids_below(path)))
+        .where(Notice.place_id.in_(place_queries.ids_below(path)))
         .where(or_(rank > last_rank, (rank == last_rank) & (Notice.id < last_id)))
         .order_by(rank, Notice.id.desc())
         .limit(limit)
@@ -357,7 +357,7 @@ def _select_draw_page(code: str) -> Select[RandomDraw, Place, str, str, str]:
 def draw_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
     """Return a draw's (code, rank) pairs in drawn order; until it is complete, sorted by code with rank None."""
     if db.session.get_one(RandomDraw, lot_id).drawn_at is None:
-        return [(code, None) for code in population.load_entrants(lot_id)]
+        return [(code, None) for code in draw_population.load_entrants(lot_id)]
     query = select(DrawEntrant.code, DrawEntrant.rank).where(DrawEntrant.lot_id == lot_id)
     return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(DrawEntrant.rank))]
 

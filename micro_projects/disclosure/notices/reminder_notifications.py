@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, time, timedelta
 
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.queries import holders
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
@@ -29,9 +29,9 @@ def ending(notice: Notice, now: datetime) -> None:
     soon.
     """
     people = notifications.interested(notice)
-    if notice.kind.startswith("D") and disclosure_hooks.list_council_members.is_implemented():
-        people |= set(disclosure_hooks.list_council_members(notice.place_id))
-    notifications.notify_of_end_time(people, objections.objectors(notice.id), ENDING, notice, now)
+    if notice.kind.startswith("D") and disclosure_hookspecs.list_council_members.is_implemented():
+        people |= set(disclosure_hookspecs.list_council_members(notice.place_id))
+    notifications.notify_of_end_time(people, objection_queries.objectors(notice.id), ENDING, notice, now)
 
 
 def remind_to_post(notice: Notice, now: datetime) -> None:

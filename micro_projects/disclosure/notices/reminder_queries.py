@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import Select, exists, select
 
-from micro_projects.community.journal.models import DueWork
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.db.expressions import few_after
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection

@@ -5,20 +5,26 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.disclosure.extensions.queries import awaits_extension, gains_days
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
 from micro_projects.disclosure.log import notifications
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import corrections, filing_queries, handling, queries, rules
+from micro_projects.disclosure.objections import (
+    corrections,
+    filing_queries,
+    handler_assignment,
+    queries,
+    rules,
+)
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
-from micro_projects.disclosure.periods import making_up
-from micro_projects.disclosure.periods.queries import awaits_extension, gains_days
-from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -99,9 +105,9 @@ def enter_objection(
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received_at)
         require(box_on > today or not _is_extension_pending(notice, received_at, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
-        if said.subject and disclosure_hooks.find_merge_target.is_implemented(said.subject.kind):
+        if said.subject and disclosure_hookspecs.find_merge_target.is_implemented(said.subject.kind):
             said = replace(
-                said, subject=disclosure_hooks.find_merge_target(said.subject.kind, said.subject.id)
+                said, subject=disclosure_hookspecs.find_merge_target(said.subject.kind, said.subject.id)
             )
         require(not _has_subject_advanced(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
@@ -121,8 +127,8 @@ def enter_objection(
 def _has_subject_advanced(notice: Notice, subject: Subject | None) -> bool:
     """Return whether it is too late to enter an objection because its subject has gone on to the next step."""
     # no eligible proposals: only the cycle can move on
-    if notice.kind == "D1" and not notices.subjects(notice.id):
-        return cycles.by_id(notice.cycle_id).state == "ended"
+    if notice.kind == "D1" and not log_queries.subjects(notice.id):
+        return cycle_queries.by_id(notice.cycle_id).state == "ended"
     if notice.kind == "E7":  # suspensions are independent: only its own correction replaces one
         notice = corrections.corrected_by(notice, queries.owner_row(notice).id) or notice
     return queries.moved_on(notice.id, subject.id if subject else None)
@@ -132,14 +138,14 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     """Withdraw an undecided objection for the objector, lifting its hold and notifying those involved."""
     notice = queries.notice_of(objection)
     behalf = _require_objector_or_helper(by, "objection.withdraw", objection, notice)
-    journal.apply_transition(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
+    audit_trail.apply_transition(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
-    handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
+    handler_assignment.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
     panel = queries.panel(objection) if objection.panel_lot_id else []
     recipients = {
         objection.handler_id,
         *(seat.person_id for seat in panel),
-        *handling.find_interested_people(objection),
+        *handler_assignment.find_interested_people(objection),
     }
     notifications.notify_about_objection(recipients - {objection.person_id}, WITHDRAWN, objection.code, now)
 
@@ -148,9 +154,9 @@ def accept(by: Actor, objection: Objection, now: datetime) -> None:
     """Record that the objector accepts a rejection, closing the objection before the appeal period ends."""
     notice = queries.notice_of(objection)
     behalf = _require_objector_or_helper(by, "objection.accept", objection, notice)
-    journal.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
+    audit_trail.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
-    handling.disclose_step(objection, notice, "objection.settled", ACCEPTED, now)
+    handler_assignment.disclose_step(objection, notice, "objection.settled", ACCEPTED, now)
 
 
 def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
@@ -162,17 +168,19 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     behalf = _require_objector_or_helper(by, "objection.appeal", objection, notice)
     in_time = objection.due_at is not None and now < objection.due_at
     if not in_time and objection.state == "rejected":
-        since, days = objection.state_since, handling.ruleset_of(notice).appeal_days
-        making_up.require_none_owed(since, places.due_after(since, days), now)
+        since, days = objection.state_since, handler_assignment.ruleset_of(notice).appeal_days
+        outage_deadlines.require_none_owed(since, place_queries.due_after(since, days), now)
     require(in_time, rules.APPEAL_LATE)
-    journal.apply_transition(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
+    audit_trail.apply_transition(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
     objection.level += 1
     objection.outcome = objection.answer = objection.decided_at = None
     db.session.add(ObjectionAppeal(objection_id=objection.id, level=objection.level, text=text, at=now))
     db.session.flush()
-    handling.assign(by, objection, notice, now)
+    handler_assignment.assign(by, objection, notice, now)
     msgid = APPEALED[objection.office]
-    handling.disclose_step(objection, notice, "objection.appealed", msgid, now, due=objection.due_at)
+    handler_assignment.disclose_step(
+        objection, notice, "objection.appealed", msgid, now, due=objection.due_at
+    )
     params = {"due": objection.due_at, "private": objection.shielded}
     notifications.notify_about_objection(
         [objection.person_id], notifications.APPEALED, objection.code, now, **params
@@ -248,12 +256,14 @@ def _create_objection(
     )
     db.session.add(objection)
     db.session.flush()
-    handling.assign(by, objection, notice, now)
+    handler_assignment.assign(by, objection, notice, now)
     msgid = RECEIVED_PROCEDURE if subject_id is None else RECEIVED
-    handling.disclose_step(objection, notice, "objection.received", msgid, now, due=objection.due_at)
+    handler_assignment.disclose_step(
+        objection, notice, "objection.received", msgid, now, due=objection.due_at
+    )
     behalf = person_id if by.id != person_id else None
     ref = Subject("objection", objection.id)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code
     )
     notifications.notify_about_objection(
@@ -264,9 +274,9 @@ def _create_objection(
         due=objection.due_at,
         private=content.shielded,
     )
-    row = handling.subject_row(objection, notice)
+    row = handler_assignment.subject_row(objection, notice)
     notifications.held(
-        handling.find_interested_people(objection) - {person_id},
+        handler_assignment.find_interested_people(objection) - {person_id},
         objection.code,
         row.code,
         objection.due_at,

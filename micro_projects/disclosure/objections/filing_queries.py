@@ -6,7 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import NoticeSubject
 from micro_projects.disclosure.objections.models import (

@@ -11,7 +11,7 @@ from sqlalchemy import Executable, Select, and_, or_, select
 
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.objections import rules as objection_rules
+from micro_projects.disclosure.objections import rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -60,21 +60,21 @@ def select_at(subject_id: object, kind: object, then: object) -> Select[Objectio
             Notice.kind == kind,
             Objection.concerns(subject_id),
             Objection.entered_at <= then,
-            or_(Objection.state.in_(objection_rules.OPEN), Objection.state_since > then),
+            or_(Objection.state.in_(rules.OPEN), Objection.state_since > then),
         )
     )
 
 
 def describe_next_actor(objection: Objection) -> Sentence:
     """Return a message saying who must act next on an open objection, and by when."""
-    office = build_message(objection_rules.OFFICES[objection.office])
+    office = build_message(rules.OFFICES[objection.office])
     facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
-    return build_message(objection_rules.WAITS_FOR[objection.state], **facts)
+    return build_message(rules.WAITS_FOR[objection.state], **facts)
 
 
 def render_holds(objections: Sequence[Objection]) -> Markup:
     """Render the list of objections holding a subject, for its page. Return empty markup if there are none."""
     if not objections:
         return Markup()
-    page = render_template("disclosure/objections/held.html", objections=objections, words=objection_rules)
+    page = render_template("disclosure/objections/held.html", objections=objections, words=rules)
     return Markup(page)  # nosec B704 - a template of ours, escaped there

@@ -9,11 +9,17 @@ from typing import Any
 
 from flask import current_app, redirect, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.forms import DecisionForm
-from micro_projects.disclosure.notices import showing
-from micro_projects.disclosure.objections import bearing, deciding, handling, queries, rules
+from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.objections import (
+    conflict_queries,
+    decision_actions,
+    handler_assignment,
+    queries,
+    rules,
+)
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.views import outcomes
 from micro_projects.kernel.hostnames import readable
@@ -31,7 +37,7 @@ from micro_projects.web.transactions import begin_write
 @allow("objection.read")
 def objections_of_place(place: str) -> Any:
     """Show an area's paginated list of objections, with a count per state."""
-    area = places.place(place)
+    area = place_queries.place(place)
     rows = queries.listed(area.path, paging.after_id(), paging.SIZE + 1)
     return render_template(
         "disclosure/objections/objections.html",
@@ -40,7 +46,7 @@ def objections_of_place(place: str) -> Any:
         counts=queries.counts(area.path),
         first=not paging.after_id(),
         words=rules,
-        showing=showing,
+        showing=display,
     )
 
 
@@ -59,7 +65,7 @@ def acknowledge_together(code: str) -> Any:
         code,
         DecisionForm(formdata=None),
         begin_write,
-        lambda chosen, at: deciding.acknowledge_together(get_actor(), chosen, at),
+        lambda chosen, at: decision_actions.acknowledge_together(get_actor(), chosen, at),
     )
 
 
@@ -76,7 +82,7 @@ def decide_together(code: str) -> Any:
         code,
         form,
         publish,
-        lambda chosen, at: deciding.decide_together(get_actor(), chosen, outcome, answer, at),
+        lambda chosen, at: decision_actions.decide_together(get_actor(), chosen, outcome, answer, at),
     )
 
 
@@ -118,14 +124,14 @@ def _apply_to_selected(
 def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = None) -> str:
     """Render the page for handling several objections. Raises `Refused` unless the user is their sole handler."""
     case = queries.find(code)
-    require(deciding.is_handler(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
+    require(decision_actions.is_handler(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
-    form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.is_moot(case.notice, now()))
+    form.outcome.choices = outcomes(case.notice.kind, overtaken=conflict_queries.is_moot(case.notice, now()))
     related_objections = queries.list_related(case.objection)
     return render_template(
         "disclosure/objections/together.html",
         **case._asdict(),
-        title=showing.title(case.notice),
+        title=display.title(case.notice),
         beside=related_objections,
         appeals={
             related.objection.id: queries.appeals(related.objection.id)
@@ -152,9 +158,9 @@ def slip(code: str) -> Any:
     return render_template(
         "disclosure/objections/slip.html",
         **case._asdict(),
-        title=showing.title(case.notice),
+        title=display.title(case.notice),
         words=rules,
-        limits=handling.ruleset_of(case.notice),
+        limits=handler_assignment.ruleset_of(case.notice),
         address=readable(
             current_app.extensions["settings"].base_url + url_for("notices.objection", code=code)
         ),

@@ -10,14 +10,14 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, RandomDraw
-from micro_projects.disclosure.objections import bearing
+from micro_projects.disclosure.objections import conflict_queries
 from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
 from micro_projects.disclosure.objections.filing_queries import filed_since as filed_since
 from micro_projects.disclosure.objections.filing_queries import in_notice as in_notice
@@ -31,7 +31,7 @@ from micro_projects.disclosure.objections.models import (
 )
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN, ROLES
 from micro_projects.extensions import db
-from micro_projects.kernel import desk
+from micro_projects.kernel import tasks
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
@@ -66,17 +66,17 @@ def notice_of(objection: Objection) -> Notice:
 
 def against(objection: Objection) -> list[Subject]:
     """Return an objection's subject, or all the notice's subjects if it is against the procedure."""
-    return [Subject(subject.kind, subject.id) for subject in bearing.subjects([objection])]
+    return [Subject(subject.kind, subject.id) for subject in conflict_queries.subjects([objection])]
 
 
 def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
     """Return those of `people` who acted on the objection's subjects or decided it at an earlier level."""
-    return bearing.took_part([objection], people)
+    return conflict_queries.took_part([objection], people)
 
 
 def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     """Return the ids of an area's sub-district officers and district officers, each with fewest objections first."""
-    officers = people.holders(path, now, ("officer", "district"))
+    officers = people_queries.holders(path, now, ("officer", "district"))
     ids = {holder.person_id for holder in officers}
     workload = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
 
@@ -274,7 +274,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
     Steps triggered by the release itself do not count, except for irreversible notices (E6–E8). A vote result (D3)
     has moved on once its cycle has ended.
     """
-    released_at = bearing.effective_release_time()
+    released_at = conflict_queries.effective_release_time()
     moved = exists().where(
         AuditEntry.subject_id == NoticeSubject.subject_id,
         AuditEntry.subject_kind == SubjectRow.kind,
@@ -345,9 +345,9 @@ def _select_objection_tasks(person_id: int) -> Executable:
         select(Objection, role, Notice.path)
         .join(Notice, Notice.id == Objection.notice_id)
         .outerjoin(voter, vote_pending)
-        .where(or_(handles, votes, is_objector), or_(is_objector, ~bearing.has_conflict(person_id)))
+        .where(or_(handles, votes, is_objector), or_(is_objector, ~conflict_queries.has_conflict(person_id)))
         .order_by(Objection.due_at, Objection.id)
-        .limit(desk.MOST)
+        .limit(tasks.MOST)
     )
 
 

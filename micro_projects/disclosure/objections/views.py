@@ -12,21 +12,25 @@ from flask_babel import gettext as _
 from wtforms import SelectChoice
 
 from micro_projects.community.people import rules
-from micro_projects.community.people.roll.helped import helped
+from micro_projects.community.people.roll.assisted_resident import helped
 from micro_projects.disclosure.blueprint import bp
+from micro_projects.disclosure.extensions.queries import awaits_extension
 from micro_projects.disclosure.forms import Appeal, AssistedObjectionForm, DecisionForm, ObjectionForm
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices import page_queries, showing
-from micro_projects.disclosure.objections import actions as objection_actions
-from micro_projects.disclosure.objections import bearing, filing_queries, handling
-from micro_projects.disclosure.objections import deciding as objection_deciding
+from micro_projects.disclosure.notices import display, page_queries
+from micro_projects.disclosure.objections import (
+    actions,
+    conflict_queries,
+    decision_actions,
+    filing_queries,
+    handler_assignment,
+)
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.queries import Case
-from micro_projects.disclosure.periods.queries import awaits_extension
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Subject, SubjectLink
@@ -63,7 +67,7 @@ def object_post(code: str) -> Any:
     form = offer_subjects(ObjectionForm(), notice)
     return handle_form(
         form,
-        lambda at: objection_actions.file_objection(get_actor(), notice, read_objection(form, notice), at),
+        lambda at: actions.file_objection(get_actor(), notice, read_objection(form, notice), at),
         lambda refused: _render_objection_form(notice, form, refused),
         lambda created: url_for("notices.objection", code=created.code),
     )
@@ -107,7 +111,7 @@ def enter_post(code: str) -> Any:
         Raises `Refused` if no objector is named.
         """
         require(resident or name, rules.FORM_INCOMPLETE)
-        return objection_actions.enter_objection(
+        return actions.enter_objection(
             get_actor(), notice, content, name, phone, box_on, at, person_id=person
         )
 
@@ -160,12 +164,12 @@ def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused
     return render_template(
         "disclosure/objections/enter.html" if is_assisted else "disclosure/objections/object.html",
         notice=notice,
-        title=showing.title(notice),
+        title=display.title(notice),
         form=form,
         extra=format_refusal_lines(refused),
         running=objection_rules.running(notice.posted_at, notice.ends_at, at),
         owed=awaits_extension(notice, at),
-        entitled=bool(objection_actions.standing_of(get_actor(), notice)),
+        entitled=bool(actions.standing_of(get_actor(), notice)),
     )
 
 
@@ -187,8 +191,8 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any
     handles = objection_row.state in ("received", "acknowledged") and _is_handler(
         by, objection_row, case.notice
     )
-    has_conflict = handles and objection_deciding.has_conflict(
-        get_actor(), [objection_row], handling.load_subjects([objection_row], case.notice)
+    has_conflict = handles and decision_actions.has_conflict(
+        get_actor(), [objection_row], handler_assignment.load_subjects([objection_row], case.notice)
     )
     handles = handles and not has_conflict
     is_objector = by is not None and by.person_id == objection_row.person_id
@@ -196,7 +200,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any
         by, "objection.enter", case.notice.place_id, case.notice.path
     )
     form = context.pop("decide_form", None) or DecisionForm()
-    is_moot = (handles or objection_row.state == "upheld") and bearing.is_moot(
+    is_moot = (handles or objection_row.state == "upheld") and conflict_queries.is_moot(
         case.notice, objection_row.decided_at or now()
     )
     form.outcome.choices = outcomes(case.notice.kind, overtaken=is_moot)
@@ -205,7 +209,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any
     page = render_template(
         "disclosure/objections/objection.html",
         **case._asdict(),
-        title=showing.title(case.notice),
+        title=display.title(case.notice),
         words=objection_rules,
         effect=_describe_consequence(case.notice.kind, objection_row.outcome or "", is_moot),
         described=page_queries.described(subjects),
@@ -234,7 +238,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any
 
 def _is_handler(by: Actor | None, objection: Objection, notice: Notice) -> bool:
     """Return whether `by` is signed in and is the objection's handler or on its panel."""
-    return by is not None and objection_deciding.is_handler(by, objection, notice)
+    return by is not None and decision_actions.is_handler(by, objection, notice)
 
 
 def _describe_consequence(kind: str, outcome: str, overtaken: bool) -> str | None:
@@ -271,35 +275,35 @@ def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -
 @allow("objection.acknowledge")
 def acknowledge(code: str) -> Any:
     """Acknowledge an objection as its handler."""
-    return _apply_step(code, objection_deciding.acknowledge)
+    return _apply_step(code, decision_actions.acknowledge)
 
 
 @bp.post("/objections/<code>/withdraw")
 @allow("objection.withdraw")
 def withdraw(code: str) -> Any:
     """Withdraw an objection for the objector."""
-    return _apply_step(code, objection_actions.withdraw)
+    return _apply_step(code, actions.withdraw)
 
 
 @bp.post("/objections/<code>/accept")
 @allow("objection.accept")
 def accept(code: str) -> Any:
     """Record that the objector accepts the rejection of their objection."""
-    return _apply_step(code, objection_actions.accept)
+    return _apply_step(code, actions.accept)
 
 
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
 def decide(code: str) -> Any:
     """Decide an objection, after a preview of the reply and consequences that will be published."""
-    return _handle_decision_form(code, objection_deciding.decide, publish)
+    return _handle_decision_form(code, decision_actions.decide, publish)
 
 
 @bp.post("/objections/<code>/vote")
 @allow("objection.vote")
 def vote(code: str) -> Any:
     """Record a panel member's vote. There is no preview, because it would reveal how the others voted."""
-    return _handle_decision_form(code, objection_deciding.vote, begin_write)
+    return _handle_decision_form(code, decision_actions.vote, begin_write)
 
 
 def _handle_decision_form(
@@ -342,7 +346,7 @@ def appeal(code: str) -> Any:
         loaded.
         """
         require_unchanged(case.objection.level)
-        objection_actions.appeal(get_actor(), case.objection, form.text.data, at)
+        actions.appeal(get_actor(), case.objection, form.text.data, at)
 
     return handle_form(
         form,
@@ -360,5 +364,5 @@ def identity(code: str) -> Any:
     """Show the objector's name and phone number to the handler and record that in the audit trail."""
     case = objection_queries.find(code)
     with begin_write() as at:
-        name, phone = objection_deciding.reveal(get_actor(), case.objection, at)
+        name, phone = decision_actions.reveal(get_actor(), case.objection, at)
     return _render_objection_page(objection_queries.find(code), identity_name=name, identity_phone=phone)

@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import current_app, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.open_data import queries
 from micro_projects.disclosure.open_data.licence import LICENCE
@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data.queries import LogVersion
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.disclosure.open_data.tables.tables import as_json
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require_found
 
@@ -39,8 +39,8 @@ Json = dict[str, Any]
 def catalog() -> tuple[bytes, datetime | None]:
     """Return the DCAT catalogue as JSON-LD and the time of its newest log entry, in three queries."""
     district, communities = (
-        require_found(places.district(), NO_FILE),
-        {place.id: place for place in places.communities()},
+        require_found(place_queries.district(), NO_FILE),
+        {place.id: place for place in place_queries.communities()},
     )
     states = {key: state for key, state in queries.states(parts=False).items() if key[0] in communities}
     newest = max((state.newest for state in states.values() if state.newest), default=None)

@@ -7,9 +7,9 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.open_data import kept, making, queries
+from micro_projects.disclosure.open_data import cache, file_generators, queries
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.kernel.batch import Slug
@@ -41,8 +41,8 @@ def index(only: Place | None = None) -> dict[str, Any]:
 
     If there are many communities, only a directory of their names is included.
     """
-    communities = [only] if only else places.communities()
-    directory = places.directory(communities)
+    communities = [only] if only else place_queries.communities()
+    directory = place_queries.directory(communities)
     states = {} if directory else queries.states(only.id if only else None, parts=False)
     lines = [
         {
@@ -66,7 +66,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
 def cycle(place: Place, year: Slug) -> dict[str, Any]:
     """Return the context for a cycle's open data page: its files with their sizes and URLs."""
     state = queries.state(place, year)
-    sizes = kept.sizes(place, year, state)
+    sizes = cache.sizes(place, year, state)
 
     def describe_file(name: str) -> tuple[str, str, str]:
         """Return (file name, formatted size, URL) for one of the cycle's open data files."""
@@ -85,7 +85,7 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
                 "about": table.about_en if language() == "en" else table.about_zh,
                 "name": table.name,
                 "files": [describe_file(f"{table.name}.{extension}") for extension in ("csv", "json")],
-                "in_words": _build_file_url(place, year, f"{table.name}{making.IN_WORDS}"),
+                "in_words": _build_file_url(place, year, f"{table.name}{file_generators.IN_WORDS}"),
             }
             for table in TABLES.values()
         ],

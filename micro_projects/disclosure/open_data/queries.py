@@ -9,13 +9,13 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, func, literal, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.rules import NO_CYCLE
-from micro_projects.disclosure.facts import own_parts
+from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
-from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure
+from micro_projects.disclosure.open_data.tables.input_types import ATTACHED, Disclosure
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, make_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
@@ -186,7 +186,7 @@ def _build_disclosure(
         kind,
         code,
         parts["text"].decode() if "text" in parts else "",
-        own_parts.whole_facts(parts),
+        redactable_parts.whole_facts(parts),
         json.loads(entry.sentence_facts) if "text" in parts else {},
         entry.supersedes,
         {name: parts[name] for name in ATTACHED if name in parts},

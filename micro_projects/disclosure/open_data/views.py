@@ -6,8 +6,8 @@ from typing import Any
 
 from flask import Response, render_template, request
 
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.open_data import answering, kept, pages, wholes
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.open_data import archive_response, cache, pages, responses
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.refusals import NO_FILE
@@ -34,7 +34,7 @@ FILES = (
 @allow("open_data.read")
 def index() -> Any:
     """List the communities and years that have open data; `?place=` selects one community."""
-    only = places.community(request.args["place"]) if request.args.get("place") else None
+    only = place_queries.community(request.args["place"]) if request.args.get("place") else None
     return render_template("disclosure/open_data/index.html", **pages.index(only))
 
 
@@ -42,7 +42,9 @@ def index() -> Any:
 @allow("open_data.read")
 def cycle(place: str, year: Slug) -> Any:
     """Show a cycle's data files with their descriptions, sizes and licence."""
-    return render_template("disclosure/open_data/cycle.html", **pages.cycle(places.community(place), year))
+    return render_template(
+        "disclosure/open_data/cycle.html", **pages.cycle(place_queries.community(place), year)
+    )
 
 
 @bp.get("/open-data/<place>/<cycle:year>/<name>")
@@ -61,17 +63,17 @@ def round_file(place: str, year: Slug, name: str) -> Any:
 
 def _serve_file(place: str, year: Slug, name: str) -> Response:
     """Return the response for a cycle's data file `name`."""
-    data_file = kept.file(places.community(place), year, name)
+    data_file = cache.file(place_queries.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"
-    return answering.file_response(data_file.body, data_file.sha256, data_file.at, name, saved_as)
+    return responses.file_response(data_file.body, data_file.sha256, data_file.at, name, saved_as)
 
 
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
 def firms(ending: str) -> Any:
     """Serve the district-wide table of payments per contractor and year."""
-    data_file = kept.contractor_payments(require_found(places.district(), NO_FILE), ending)
-    return answering.file_response(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
+    data_file = cache.contractor_payments(require_found(place_queries.district(), NO_FILE), ending)
+    return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
 
 
 @bp.get("/open-data/district.zip", defaults={"words": False})
@@ -79,15 +81,15 @@ def firms(ending: str) -> Any:
 @allow("open_data.read")
 def district(words: bool) -> Any:
     """Stream a ZIP archive of all communities and years. `words` selects Chinese headings."""
-    return wholes.stream_archive(require_found(places.district(), NO_FILE), words)
+    return archive_response.stream_archive(require_found(place_queries.district(), NO_FILE), words)
 
 
 @bp.get("/open-data/catalog.jsonld")
 @allow("open_data.read")
 def catalog() -> Any:
     """Serve the district's DCAT catalogue for open data portals to harvest."""
-    data_file = kept.catalog()
-    return answering.file_response(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
+    data_file = cache.catalog()
+    return responses.file_response(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
 
 
 @bp.get("/open-data/dictionary")
@@ -101,13 +103,13 @@ def dictionary() -> Any:
 @allow("open_data.read")
 def dictionary_as(ending: str) -> Any:
     """Serve the data dictionary as CSV or JSON."""
-    data_file = kept.dictionary(ending)
-    return answering.file_response(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
+    data_file = cache.dictionary(ending)
+    return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
 
 
 @bp.after_request
 def options(response: Response) -> Response:
     """Add CORS headers to preflight responses for the data file endpoints."""
     if request.method == "OPTIONS" and request.endpoint in FILES:
-        answering.add_cors_headers(response)
+        responses.add_cors_headers(response)
     return response

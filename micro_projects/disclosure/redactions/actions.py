@@ -12,17 +12,17 @@ from datetime import datetime
 
 from sqlalchemy import update
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.disclosure.periods import making_up
+from micro_projects.disclosure.log.writer import disclose
+from micro_projects.disclosure.printouts import actions as printout_actions
 from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
-from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -90,7 +90,7 @@ def request(
     db.session.flush()
     for name in parts:
         db.session.add(build_redaction_part(row, name))
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "redaction.request", _get_audit_subject(row), now, code=row.code, parts=parts
     )
     return row
@@ -123,9 +123,9 @@ def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
     roles = queries.offices_of(by, row.path)
     row.confirmed_office = next(role for role in rules.OFFICES if role in roles and role != row.office)
     row.confirmed_by, row.confirmed_at = by.id, now
-    until = places.due_after(now, rules.APPEAL_DAYS)
+    until = place_queries.due_after(now, rules.APPEAL_DAYS)
     row.appeal_until = row.due_at = until
-    journal.apply_transition(row, rules.MACHINE, "confirm", by=by, at=now, code=row.code)
+    audit_trail.apply_transition(row, rules.MACHINE, "confirm", by=by, at=now, code=row.code)
     hide(row)
     return disclose_hidden(row, log, now)
 
@@ -149,7 +149,7 @@ def hide(row: Redaction) -> None:
     for file in queries.files(row):
         file_actions.seal(file)
     db.session.flush()
-    disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
+    disclosure_hookspecs.redaction_changed.emit(row.log_id, row.index)
 
 
 def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
@@ -186,7 +186,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
 def decline(by: Actor, row: Redaction, now: datetime) -> None:
     """Decline a redaction request, leaving the content public, and notify the requester."""
     permit(by, "redaction.decline", row.place_id, row.path)
-    journal.apply_transition(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
+    audit_trail.apply_transition(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
     _notify_people({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
 
 
@@ -198,7 +198,7 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
     permit(by, "redaction.appeal", row.place_id, row.path)
     in_time = row.state == "hidden" and row.appeal_until is not None and now < row.appeal_until
     if not in_time and row.state == "hidden" and (since := row.confirmed_at):
-        making_up.require_none_owed(since, places.due_after(since, rules.APPEAL_DAYS), now)
+        outage_deadlines.require_none_owed(since, place_queries.due_after(since, rules.APPEAL_DAYS), now)
     require(in_time, rules.APPEAL_OVER)
     require(text.strip(), rules.NO_REASON)
     own_appeals = [
@@ -216,7 +216,7 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
             upheld=None,
         )
     )
-    journal.write_audit_entry(by, "redaction.appeal", _get_audit_subject(row), now, code=row.code)
+    audit_trail.write_audit_entry(by, "redaction.appeal", _get_audit_subject(row), now, code=row.code)
     _disclose_about_redaction(
         row, "redaction.appealed", build_message(APPEALED, code=row.code), now, {"redaction": row.code}
     )
@@ -230,7 +230,7 @@ def reveal(by: Actor, row: Redaction, now: datetime) -> None:
     permit(by, "redaction.reveal", row.place_id, row.path)
     require(queries.open_appeals(row.id) and row.state == "hidden", rules.NO_APPEAL)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
-    journal.write_audit_entry(by, "redaction.reveal", _get_audit_subject(row), now, code=row.code)
+    audit_trail.write_audit_entry(by, "redaction.reveal", _get_audit_subject(row), now, code=row.code)
 
 
 def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
@@ -244,7 +244,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     require(appeals and row.state == "hidden", rules.NO_APPEAL)
     for open_appeal in appeals:
         open_appeal.decided_by, open_appeal.decided_at, open_appeal.upheld = by.id, now, upheld
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "redaction.decide_appeal", _get_audit_subject(row), now, code=row.code, upheld=upheld
     )
     message = build_message(UPHELD if upheld else REJECTED, code=row.code)
@@ -259,7 +259,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:
     """Restore a redaction's sealed content to the log and publish that the appeal was upheld."""
-    journal.apply_transition(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
+    audit_trail.apply_transition(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
         if sealed.name == TEXT:
@@ -268,7 +268,7 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     for file in queries.files(row):
         file_actions.unseal(file)
     db.session.flush()
-    disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
+    disclosure_hookspecs.redaction_changed.emit(row.log_id, row.index)
     message = build_message(UPHELD, code=row.code)
     _disclose_about_redaction(
         row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": True}
@@ -281,10 +281,10 @@ def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
     since = row.confirmed_at
     if row.state != "hidden" or since is None:
         return False
-    later = making_up.later_appeal(since, places.due_after(since, rules.APPEAL_DAYS), now)
+    later = outage_deadlines.later_appeal(since, place_queries.due_after(since, rules.APPEAL_DAYS), now)
     if later:
         row.appeal_until = row.due_at = later
-        journal.write_audit_entry(
+        audit_trail.write_audit_entry(
             by, "redaction.extend", _get_audit_subject(row), now, code=row.code, until=later.isoformat()
         )
     return later is not None
@@ -297,13 +297,13 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
     """
     permit(by, "redaction.destroy", row.place_id, row.path)
     require(not queries.open_appeals(row.id), rules.APPEAL_OPEN)
-    journal.apply_transition(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
+    audit_trail.apply_transition(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
     names = [part.name for part in queries.parts(row.id)]
     for sealed in queries.seals(row.log_id, row.index, names):
         sealed.salt = sealed.body = None
         sealed.sentence_facts = ""
     if names:
-        sheet_actions.destroy(row.log_id, row.index)  # the PDFs contain the redacted content
+        printout_actions.destroy(row.log_id, row.index)  # the PDFs contain the redacted content
     archived_ids = queries.archived(row)
     for file in (
         files := [candidate for candidate in queries.files(row) if candidate.id not in archived_ids]

@@ -9,9 +9,8 @@ from pathlib import Path
 from flask import current_app
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import DueWork
-from micro_projects.disclosure.redactions import actions, keeping, queries, rules
-from micro_projects.disclosure.redactions import overdue as redaction_overdue
+from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.disclosure.redactions import actions, external_record, overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -30,7 +29,9 @@ def find_due_for_destruction(now: datetime) -> Iterator[Due]:
 def destroy(due: Due, now: datetime) -> None:
     """Destroy a redaction's sealed content, unless its appeal period must be extended first."""
     row = _load_redaction(due.key.partition(":")[0])
-    if keeping.was_destroyed(_get_record_folder(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
+    if external_record.was_destroyed(_get_record_folder(), row) or not actions.lengthen(
+        CLOCK_ACTOR, row, now
+    ):
         actions.destroy(CLOCK_ACTOR, row, now)
 
 
@@ -48,7 +49,7 @@ def over_but_appealed(now: datetime) -> Iterator[Due]:
 def lengthen(due: Due, now: datetime) -> None:
     """Extend a redaction's appeal period by any days lost to outages or new holidays."""
     row = _load_redaction(due.key.partition(":")[0])
-    if not keeping.was_destroyed(_get_record_folder(), row):
+    if not external_record.was_destroyed(_get_record_folder(), row):
         actions.lengthen(CLOCK_ACTOR, row, now)
 
 
@@ -56,7 +57,7 @@ def find_unrecorded(now: datetime) -> Iterator[Due]:
     """Yield a scheduler job item for each redaction whose current state is not yet in `withheld.jsonl`, the record
     that survives database restores.
     """
-    for row in keeping.unlisted(_get_record_folder()):
+    for row in external_record.unlisted(_get_record_folder()):
         yield Due(f"{row.code}:{row.state}", row.state_since)
 
 
@@ -64,7 +65,7 @@ def record_externally(due: Due, now: datetime) -> None:
     """Append the current state of a job item's redaction to `withheld.jsonl`, the record that survives database
     restores.
     """
-    keeping.append_state(_get_record_folder(), _load_redaction(due.key.rpartition(":")[0]))
+    external_record.append_state(_get_record_folder(), _load_redaction(due.key.rpartition(":")[0]))
 
 
 def find_lost_in_restore(now: datetime) -> Iterator[Due]:
@@ -72,7 +73,7 @@ def find_lost_in_restore(now: datetime) -> Iterator[Due]:
 
     Restorations are backdated so that they run before any destruction.
     """
-    for line in keeping.list_lost_in_restore(_get_record_folder()):
+    for line in external_record.list_lost_in_restore(_get_record_folder()):
         if line["state"] == "restored":
             yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))
         else:
@@ -81,9 +82,9 @@ def find_lost_in_restore(now: datetime) -> Iterator[Due]:
 
 def reapply_redaction(due: Due, now: datetime) -> None:
     """Reapply a redaction or restoration that was lost by restoring a backup."""
-    for line in keeping.list_lost_in_restore(_get_record_folder()):
+    for line in external_record.list_lost_in_restore(_get_record_folder()):
         if line["code"] == due.key.partition(":")[0]:
-            keeping.reapply(line, now)
+            external_record.reapply(line, now)
 
 
 def _load_redaction(code: str) -> Redaction:
@@ -99,17 +100,17 @@ def _get_record_folder() -> Path:
 
 def late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each redaction appeal that is newly overdue."""
-    for late_appeal in redaction_overdue.late(now):
+    for late_appeal in overdue.late(now):
         yield Due(str(late_appeal.appeal.id), late_appeal.due_at)
 
 
 def note_late(due: Due, now: datetime) -> None:
     """Publish that a redaction appeal is overdue and notify the officers."""
-    redaction_overdue.publish_overdue(CLOCK_ACTOR, db.session.get_one(RedactionAppeal, int(due.key)), now)
+    overdue.publish_overdue(CLOCK_ACTOR, db.session.get_one(RedactionAppeal, int(due.key)), now)
 
 
 JOBS = (
-    Job(redaction_overdue.JOB, late, note_late, among=RedactionAppeal.decided_at.is_(None)),
+    Job(overdue.JOB, late, note_late, among=RedactionAppeal.decided_at.is_(None)),
     Job("redaction.again", find_lost_in_restore, reapply_redaction),
     Job(LENGTHEN, over_but_appealed, lengthen, among=RedactionAppeal.decided_at.is_(None)),
     Job("redaction.destroy", find_due_for_destruction, destroy, among=Redaction.state == "hidden"),

@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import DueWork
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.queries import holders
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db.expressions import inline_literal
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.redactions import queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
@@ -37,7 +37,7 @@ ANOTHER = N_("对遮盖%(code)s的申诉要在%(due)s前裁决，街道和区里
 
 def due_of(appeal: RedactionAppeal) -> datetime:
     """Return the deadline for deciding a redaction appeal."""
-    return places.due_after(appeal.at, rules.DECIDE_DAYS)
+    return place_queries.due_after(appeal.at, rules.DECIDE_DAYS)
 
 
 class OverdueAppeal(NamedTuple):
@@ -106,7 +106,7 @@ def publish_overdue(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
         facts={"due_at": due.isoformat(), "offices": list(offices), "redaction": row.code},
         reason_code=row.ground,
     )
-    journal.write_audit_entry(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
+    audit_trail.write_audit_entry(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
     if not people:
         ask_for_another(row, due, now)
         return

@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, exists, or_, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import open_to_all
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import in_or_below, inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice

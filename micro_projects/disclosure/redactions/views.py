@@ -9,15 +9,14 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
-from micro_projects.community.files import queries as files
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.facts.part_words import part_name, part_sort_key
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.disclosure.facts.part_labels import part_name, part_sort_key
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.notices import showing
-from micro_projects.disclosure.periods import making_up
-from micro_projects.disclosure.redactions import actions, queries, rules
-from micro_projects.disclosure.redactions import overdue as redaction_overdue
+from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.redactions import actions, overdue, queries, rules
 from micro_projects.disclosure.redactions.forms import AppealRedaction, DecideRedaction, RequestRedaction
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.refusal import Refused, require
@@ -40,7 +39,7 @@ def redactions() -> Any:
     before = paging.after_id() if paging.after() else None
     page = paging.page(queries.listed(before, paging.SIZE + 1), lambda case: case.redaction.id)
     return render_template(
-        "disclosure/redactions.html", page=page, rules=rules, showing=showing, first=before is None
+        "disclosure/redactions.html", page=page, rules=rules, showing=display, first=before is None
     )
 
 
@@ -69,15 +68,15 @@ def _render_redaction_page(
         named=queries.parts(row.id),
         files=queries.files(row),
         archived=queries.archived(row),
-        within_page=files.to_data_url,
+        within_page=file_queries.to_data_url,
         content=queries.content(row.log_id, row.index) if is_officer and row.state == "requested" else {},
-        sentence=showing.sentence(case.entry),
+        sentence=display.sentence(case.entry),
         appeals=appeals,
         waiting=open_appeals,
         days_owed=appeal_period_over
         and row.confirmed_at
-        and making_up.is_owed(row.confirmed_at, rules.APPEAL_DAYS, now()),
-        due=min((redaction_overdue.due_of(appeal) for appeal in open_appeals), default=None),
+        and outage_deadlines.is_owed(row.confirmed_at, rules.APPEAL_DAYS, now()),
+        due=min((overdue.due_of(appeal) for appeal in open_appeals), default=None),
         works=is_officer,
         took_part=actor is not None and queries.took_part(row, actor.person_id),
         confirms=actor is not None and queries.may_confirm(row, actor),
@@ -107,7 +106,7 @@ def may_withhold_file(file: File) -> bool:
 @allow("redaction.request")
 def withhold_file(token: str) -> Any:
     """Redirect from a file to the redaction form of its nearest log entry, with the file selected."""
-    file = files.openable(token, get_actor())
+    file = file_queries.openable(token, get_actor())
     require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
     log, index = queries.find_entry_for_file(file)
     return redirect(url_for("notices.withhold_form", log=log, index=index, part=rules.FILE + token))
@@ -171,7 +170,7 @@ def _render_request_form(log: str, index: int, form: RequestRedaction, refused: 
         "disclosure/withhold.html",
         entry=entry,
         log=log_row,
-        sentence=showing.sentence(entry),
+        sentence=display.sentence(entry),
         form=form,
         extra=format_refusal_lines(refused),
     )

@@ -11,11 +11,11 @@ from typing import Any
 
 from sqlalchemy import select, update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.log import standing
-from micro_projects.disclosure.log.disclosing import begin_log, disclose
+from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.log.writer import begin_log, disclose
 from micro_projects.disclosure.signing import queries, refusals
 from micro_projects.disclosure.signing.models import (
     LogAlarm,
@@ -75,7 +75,7 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
     _publish_entry(
         "log.key_added", build_message(KEY_ADDED, log=log.code, n=number, digits=digits), facts, place, now
     )
-    journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, key=number)
+    audit_trail.write_audit_entry(by, "log.rotate", None, now, log=log.code, key=number)
     return key
 
 
@@ -98,7 +98,7 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
     facts = {"log": log.code, "key": old.number, "signed_size": old.until_size}
     message = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
     _publish_entry("log.key_ended", message, facts, place, now)
-    journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, ended=old.number)
+    audit_trail.write_audit_entry(by, "log.rotate", None, now, log=log.code, ended=old.number)
     return old
 
 
@@ -123,7 +123,7 @@ def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
     _publish_entry(
         "log.witness_named", build_message(WITNESS_NAMED, title=title, name=key.name), facts, place, now
     )
-    journal.write_audit_entry(by, "log.witness", None, now, witness=key.name)
+    audit_trail.write_audit_entry(by, "log.witness", None, now, witness=key.name)
     return witness
 
 
@@ -171,8 +171,8 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """Create and return a successor to `log`, whose first entry records what was signed and what is lost.
 
     That entry lists the old log's unsigned leaves so that they can still be proven. The current state follows
-    (`standing.publish_opening_entries`), so that the new log can be verified on its own. `why` is a key of `BEGUN`; `last` is the old
-    log's last checkpoint, if any.
+    (`standing.publish_opening_entries`), so that the new log can be verified on its own. `why` is a key of `BEGUN`;
+    `last` is the old log's last checkpoint, if any.
     """
     place = _require_district()
     permit(by, "log.succeed", place.id, place.path)
@@ -207,8 +207,10 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     disclose(
         "log.begun", message, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned
     )
-    standing.publish_opening_entries(place, now)
-    journal.write_audit_entry(by, "log.succeed", None, now, log=successor.code, predecessor=log.code, why=why)
+    event_listeners.publish_opening_entries(place, now)
+    audit_trail.write_audit_entry(
+        by, "log.succeed", None, now, log=successor.code, predecessor=log.code, why=why
+    )
     return successor
 
 

@@ -16,10 +16,7 @@ from flask import Flask
 
 from micro_projects.db.advisory_locks import SIGNER, hold_lock
 from micro_projects.disclosure.notices import page_queries
-from micro_projects.disclosure.signing import actions as log_actions
-from micro_projects.disclosure.signing import beginning as log_beginning
-from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import actions, keys, predecessor_check, queries
 from micro_projects.disclosure.signing.models import LogKey
 from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
@@ -63,17 +60,17 @@ def sign_due(app: Flask) -> int:
     folder: Path = app.extensions["settings"].keys
     with app.app_context():
         db.session.rollback()
-        head = log_queries.head()
+        head = queries.head()
         db.session.rollback()
         if head is None or not (head.size or head.signed) or app.extensions.get(_AT_REST) == head:
             return 0
         try:
-            with log_keys.lock_folder(folder), hold_lock(db.engine, SIGNER):
+            with keys.lock_folder(folder), hold_lock(db.engine, SIGNER):
                 db.session.rollback()
                 # another process may have signed while we waited for the lock
-                head = log_queries.head() or head
+                head = queries.head() or head
                 stored_count = _verify_and_sign(head, folder)
-        except (NotSigned, log_keys.Exposed) as refusal:
+        except (NotSigned, keys.Exposed) as refusal:
             _raise_alarm(head, refusal)
             return 0
         if stored_count or head.alarm is not None:
@@ -92,7 +89,7 @@ def sign_after(app: Flask) -> None:
     if not settings.signer:
         return
     with app.app_context():
-        head = log_queries.head()
+        head = queries.head()
         due = head is not None and head.size > head.signed and can_sign(head, settings.keys)
         db.session.rollback()
     if due:
@@ -118,7 +115,7 @@ def _verify_and_sign(head: LogStatus, folder: Path) -> int:
     The caller holds the key directory's lock. Reads happen outside a write transaction. Raises `NotSigned` on a
     mismatch.
     """
-    log_keys.check(folder)
+    keys.check(folder)
     ring = _load_keyring(head, folder)
     saved = _read_saved_checkpoint(head, folder, ring)
     if saved is None and head.signed:
@@ -133,20 +130,20 @@ def _verify_and_sign(head: LogStatus, folder: Path) -> int:
         return 0
     checkpoint = Checkpoint(head.origin, head.size, root)
     signed = note.sign(checkpoint.text(), _load_private_keys(head, ring, head.size, folder))
-    log_keys.save_checkpoint(folder, head.code, signed)
+    keys.save_checkpoint(folder, head.code, signed)
     return _store_checkpoint(head, SavedCheckpoint(signed, checkpoint), ring)
 
 
 def _load_keyring(head: LogStatus, folder: Path) -> Keyring:
     """Return the log's keys, generating the first if it was never signed. Raises `NotSigned` if that is unsafe."""
-    stored = list(log_queries.keys(head.id))
+    stored = list(queries.keys(head.id))
     if stored:
         return Keyring(stored, None)
     if head.signed:
         raise NotSigned("key", f"{head.code} is signed, but its keys are not in the database")
-    if why := log_beginning.find_refusal_reason(head, folder):
+    if why := predecessor_check.find_refusal_reason(head, folder):
         raise NotSigned("fork", why)
-    return Keyring([], log_keys.make(folder, head.code, 1, head.origin))
+    return Keyring([], keys.make(folder, head.code, 1, head.origin))
 
 
 def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> SavedCheckpoint | None:
@@ -154,11 +151,11 @@ def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> Save
 
     Raises `NotSigned` if its signature is invalid.
     """
-    text = log_keys.read_checkpoint(folder, head.code)
+    text = keys.read_checkpoint(folder, head.code)
     if text is None:
         return None
-    verifiers = log_queries.verifiers(head.origin, ring.stored)
-    verifiers += [signer.verifier for signer in log_keys.signers(folder, head.code)]
+    verifiers = queries.verifiers(head.origin, ring.stored)
+    verifiers += [signer.verifier for signer in keys.signers(folder, head.code)]
     try:
         opened = note.open_note(text, verifiers)
         return SavedCheckpoint(text, parse(opened.text))
@@ -169,7 +166,7 @@ def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> Save
 def saved_checkpoint(head: LogStatus, folder: Path) -> Checkpoint | None:
     """Return the last checkpoint saved in the signer's directory, or None if it is missing or invalid."""
     try:
-        saved = _read_saved_checkpoint(head, folder, Keyring(list(log_queries.keys(head.id)), None))
+        saved = _read_saved_checkpoint(head, folder, Keyring(list(queries.keys(head.id)), None))
     except NotSigned:
         return None
     return saved.checkpoint if saved else None
@@ -194,19 +191,19 @@ def has_old_copy(head: LogStatus, folder: Path) -> bool:
     last = saved_checkpoint(head, folder)
     if last is None or last.origin != head.origin or last.size >= head.signed:
         return False
-    verifiers = log_queries.verifiers(head.origin, log_queries.keys(head.id))
+    verifiers = queries.verifiers(head.origin, queries.keys(head.id))
     try:
-        newest = parse(note.open_note(log_queries.checkpoint(head.id, head.signed).note, verifiers).text)
+        newest = parse(note.open_note(queries.checkpoint(head.id, head.signed).note, verifiers).text)
         verify_extension(head, last)
         verify_extension(head, newest)
     except (NotSigned, note.BadNote):
         return False
-    return newest == log_queries.last_signed(head)
+    return newest == queries.last_signed(head)
 
 
 def can_sign(head: LogStatus, folder: Path) -> bool:
     """Return whether the directory has all active private keys and, if the log is signed, a saved checkpoint."""
-    ring = Keyring(list(log_queries.keys(head.id)), None)
+    ring = Keyring(list(queries.keys(head.id)), None)
     try:
         _load_private_keys(head, ring, head.size + 1, folder)
         return _read_saved_checkpoint(head, folder, ring) is not None or not head.signed
@@ -247,7 +244,7 @@ def verify_extension(head: LogStatus, kept: Checkpoint | None) -> bytes:
         raise NotSigned("fork", f"the stored tree of {head.code} has a hole") from None
     if not merkle.verify_consistency(old_size, head.size, old_root, new_root, proof):
         raise NotSigned("fork", f"the tree of {head.code} at {head.size} does not extend that at {old_size}")
-    leaves = map(merkle.leaf_hash, log_queries.entry_bytes(head.id, old_size, head.size))
+    leaves = map(merkle.leaf_hash, queries.entry_bytes(head.id, old_size, head.size))
     if merkle.root_of(leaves, after=peaks) != new_root:
         raise NotSigned("entries", f"the tree of {head.code} is not over its entries from {old_size} on")
     return new_root
@@ -256,8 +253,8 @@ def verify_extension(head: LogStatus, kept: Checkpoint | None) -> bytes:
 def _load_private_keys(head: LogStatus, ring: Keyring, size: int, folder: Path) -> list[note.Signer]:
     """Return the private keys that must sign a checkpoint of `size`. Raises `NotSigned` if one is missing."""
     signers = [ring.first] if ring.first else []
-    for key in log_queries.keys_valid_at(ring.stored, size):
-        signer = log_keys.read(folder, head.code, key.number)
+    for key in queries.keys_valid_at(ring.stored, size):
+        signer = keys.read(folder, head.code, key.number)
         if signer is None or signer.verifier != note.Verifier(head.origin, key.public):
             raise NotSigned("key", f"private key {key.number} of {head.code} is not here")
         signers.append(signer)
@@ -270,7 +267,7 @@ def _store_checkpoint(head: LogStatus, saved: SavedCheckpoint, ring: Keyring) ->
     """Store a signed checkpoint in the database, making it public, and return 1."""
     first = ring.first.verifier.public if ring.first else None
     with begin_write() as now:
-        log_actions.store_head(CLOCK_ACTOR, head.id, saved.checkpoint, saved.signed, first, now)
+        actions.store_head(CLOCK_ACTOR, head.id, saved.checkpoint, saved.signed, first, now)
     return 1
 
 
@@ -278,18 +275,18 @@ def _raise_alarm(head: LogStatus, refusal: Exception) -> None:
     """Record and log a signing alarm unless already open. `doctor`, `/readyz` and the log's page report it."""
     db.session.rollback()
     what = refusal.what if isinstance(refusal, NotSigned) else "key"
-    open_alarm = log_queries.alarm(head.id)
+    open_alarm = queries.alarm(head.id)
     db.session.rollback()
     if open_alarm is None or open_alarm.what != what:
         log.error("nothing is signed: %s", refusal)
         with begin_write() as now:
-            log_actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
+            actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
 
 
 def _end_alarms(head: LogStatus) -> None:
     """Resolve the log's open signing alarm, if any, in its own transaction."""
-    open_alarm = log_queries.alarm(head.id)
+    open_alarm = queries.alarm(head.id)
     db.session.rollback()
     if open_alarm is not None:
         with begin_write() as now:
-            log_actions.end_alarms(CLOCK_ACTOR, head.id, now)
+            actions.end_alarms(CLOCK_ACTOR, head.id, now)

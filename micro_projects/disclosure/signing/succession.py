@@ -6,10 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from micro_projects.disclosure.log.models import Log
-from micro_projects.disclosure.signing import actions, beginning, refusals
-from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.disclosure.signing import signer as signing
+from micro_projects.disclosure.signing import actions, keys, predecessor_check, queries, refusals, signer
 from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -24,17 +21,17 @@ def is_own(settings: Settings) -> bool:
 
     A separate signer shows this by signing without an alarm. A log signed elsewhere may be a trial copy.
     """
-    head = log_queries.head()
+    head = queries.head()
     if head is None:
         return False
     if not settings.signer:
         return head.signed > 0 and head.alarm is None
     folder = settings.keys
-    if head.code not in log_keys.list_checkpointed_logs(folder):
-        return not head.signed and not beginning.find_refusal_reason(head, folder)
-    last = signing.saved_checkpoint(head, folder)
+    if head.code not in keys.list_checkpointed_logs(folder):
+        return not head.signed and not predecessor_check.find_refusal_reason(head, folder)
+    last = signer.saved_checkpoint(head, folder)
     db.session.rollback()  # start a new snapshot, which includes everything signed meanwhile
-    return last is not None and signing.diagnose_divergence(log_queries.head() or head, last) is None
+    return last is not None and signer.diagnose_divergence(queries.head() or head, last) is None
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
@@ -49,10 +46,10 @@ def _start_successor_if_diverged(folder: Path, base_url: str) -> Log | None:
     """Start and return a successor log if, after a database restore, the current log no longer extends the signer's
     saved checkpoint; otherwise None.
     """
-    with log_keys.lock_folder(folder):
-        head = log_queries.head()
-        last = signing.saved_checkpoint(head, folder) if head else None
-        why = signing.diagnose_divergence(head, last) if head and last else None
+    with keys.lock_folder(folder):
+        head = queries.head()
+        last = signer.saved_checkpoint(head, folder) if head else None
+        why = signer.diagnose_divergence(head, last) if head and last else None
         if head is None or last is None or why is None:
             return None
         return _start_successor_log(head, why, last, base_url)
@@ -63,15 +60,15 @@ def after_loss(folder: Path, base_url: str) -> Log:
 
     Raises `Refused` if its keys are still usable or have not been created yet.
     """
-    with log_keys.lock_folder(folder):
-        head = require_found(log_queries.head(), refusals.NO_LOG_YET)
-        if signing.has_old_copy(head, folder):
+    with keys.lock_folder(folder):
+        head = require_found(queries.head(), refusals.NO_LOG_YET)
+        if signer.has_old_copy(head, folder):
             return _start_successor_log(
-                head, "lost_key", log_queries.last_signed(head), base_url, old_copy_in=folder
+                head, "lost_key", queries.last_signed(head), base_url, old_copy_in=folder
             )
-        require(not signing.can_sign(head, folder), refusals.KEY_IS_HERE)
+        require(not signer.can_sign(head, folder), refusals.KEY_IS_HERE)
         require(head.signed or head.alarm is not None, refusals.NO_KEY_YET)
-        last = signing.saved_checkpoint(head, folder) or log_queries.last_signed(head)
+        last = signer.saved_checkpoint(head, folder) or queries.last_signed(head)
         return _start_successor_log(head, "lost_key", last, base_url)
 
 
@@ -79,10 +76,10 @@ def _start_successor_log(
     head: LogStatus, why: str, last: Checkpoint | None, base_url: str, old_copy_in: Path | None = None
 ) -> Log:
     """Create and return a successor log in a write transaction, discarding the stale checkpoint in `old_copy_in`."""
-    log = log_queries.by_id(head.id)
+    log = queries.by_id(head.id)
     db.session.rollback()
     with begin_write() as now:
         successor = actions.succeed(CLOCK_ACTOR, log, why, last, urlsplit(base_url).netloc, now)
         if old_copy_in:  # before the commit: the signer would reject the new log otherwise
-            log_keys.forget(old_copy_in, head.code)
+            keys.forget(old_copy_in, head.code)
         return successor

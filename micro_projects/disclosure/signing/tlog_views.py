@@ -11,10 +11,7 @@ from flask import Response, jsonify, request
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.log import rules
 from micro_projects.disclosure.notices import page_queries
-from micro_projects.disclosure.signing import actions as log_actions
-from micro_projects.disclosure.signing import handovers as log_handovers
-from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.disclosure.signing import refusals as log_refusals
+from micro_projects.disclosure.signing import actions, key_rotation_proofs, queries, refusals
 from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.tlog import merkle, note, tiles
@@ -35,9 +32,9 @@ MOST_SENT = 16 * 1024
 @allow("disclosure.read")
 def checkpoint(log: str) -> Any:
     """Serve the newest checkpoint, or the one at `?size=`, with its witness cosignatures."""
-    row = log_queries.signed(log)
+    row = queries.signed(log)
     head = _get_requested_checkpoint(row)
-    lines = "".join(cosigned.line for cosigned in log_queries.cosignatures(head.log_id, head.size))
+    lines = "".join(cosigned.line for cosigned in queries.cosignatures(head.log_id, head.size))
     return _build_public_response((head.note + lines).encode(), PLAIN, FRESH)
 
 
@@ -49,13 +46,13 @@ def cosign(log: str) -> Any:
     count.
     """
     body = request.stream.read(MOST_SENT + 1)
-    require(len(body) <= MOST_SENT, log_refusals.BAD_COSIGNATURE, why="too long")
+    require(len(body) <= MOST_SENT, refusals.BAD_COSIGNATURE, why="too long")
     lines = body.decode(errors="replace").removesuffix("\n").split("\n")
-    row = log_queries.signed(log)
+    row = queries.signed(log)
     head = _get_requested_checkpoint(row)
     text, _signatures = note.split(head.note)
     with begin_write() as now:
-        new_count = log_actions.cosign(head, text, lines, now, real_now())
+        new_count = actions.cosign(head, text, lines, now, real_now())
     return Response(f"{new_count}\n", 201 if new_count else 200, content_type=PLAIN)
 
 
@@ -67,9 +64,9 @@ bp.record_once(lambda setup: setup.app.extensions["csrf"].exempt(f"{__name__}.{c
 @allow("disclosure.read")
 def key(log: str) -> Any:
     """Serve the public key lines that signed the newest checkpoint, or the one at `?size=`."""
-    row = log_queries.signed(log)
-    keys = log_queries.keys_valid_at(log_queries.keys(row.log.id), _get_requested_checkpoint(row).size)
-    lines = "".join(f"{verifier.line}\n" for verifier in log_queries.verifiers(row.log.origin, keys))
+    row = queries.signed(log)
+    keys = queries.keys_valid_at(queries.keys(row.log.id), _get_requested_checkpoint(row).size)
+    lines = "".join(f"{verifier.line}\n" for verifier in queries.verifiers(row.log.origin, keys))
     return _build_public_response(lines.encode(), PLAIN, FRESH)
 
 
@@ -77,37 +74,37 @@ def key(log: str) -> Any:
 @allow("disclosure.read")
 def handovers(log: str) -> Any:
     """Serve the proofs of the log's key rotations as JSON."""
-    row = log_queries.signed(log)
-    body = log_handovers.serialise(log_handovers.within(row.log, row.size))
+    row = queries.signed(log)
+    body = key_rotation_proofs.serialise(key_rotation_proofs.within(row.log, row.size))
     return _build_public_response(body, "application/json", FRESH)
 
 
-def _get_requested_checkpoint(row: log_queries.SignedLog) -> LogCheckpoint:
+def _get_requested_checkpoint(row: queries.SignedLog) -> LogCheckpoint:
     """Return the checkpoint at `?size=`, by default the newest. Raises `Refused` (404) if there is none."""
     size = _get_int_param("size", row.size)
     if row.checkpoint is not None and row.checkpoint.size == size:
         return row.checkpoint
-    return log_queries.checkpoint(row.log.id, size)
+    return queries.checkpoint(row.log.id, size)
 
 
 @bp.get("/log/<log>/tile/<path:where>")
 @allow("disclosure.read")
 def tile(log: str, where: str) -> Any:
     """Serve a full or partial hash tile or entry bundle; 404 beyond the signed size."""
-    row = log_queries.signed(log)
+    row = queries.signed(log)
     try:
         wanted = tiles.parse_path(f"tile/{where}")
     except tiles.BadTile:
         raise Refused(rules.NO_TILE) from None
     require(tiles.within(wanted, row.size), rules.NO_TILE)
-    return _build_public_response(log_queries.tile(row.log.id, wanted), "application/octet-stream", FOR_EVER)
+    return _build_public_response(queries.tile(row.log.id, wanted), "application/octet-stream", FOR_EVER)
 
 
 @bp.get("/log/<log>/proof/inclusion")
 @allow("disclosure.read")
 def inclusion(log: str) -> Any:
     """Serve an inclusion proof (RFC 9162 §2.1.3) for `?index=`, as hex hashes with the nearest sibling first."""
-    row = log_queries.signed(log)
+    row = queries.signed(log)
     index, size = _get_int_param("index"), _get_int_param("size", row.size)
     require(0 <= index < size <= row.size, rules.NO_PROOF)
     proof, root, leaf = page_queries.with_nodes(
@@ -123,7 +120,7 @@ def inclusion(log: str) -> Any:
 @allow("disclosure.read")
 def consistency(log: str) -> Any:
     """Serve a consistency proof (RFC 9162 §2.1.4) between the log sizes `?from=` and `?to=`."""
-    row = log_queries.signed(log)
+    row = queries.signed(log)
     old, new = _get_int_param("from"), _get_int_param("to", row.size)
     require(0 <= old <= new <= row.size, rules.NO_PROOF)
     proof, old_root, new_root = page_queries.with_nodes(

@@ -8,10 +8,10 @@ from typing import Any
 from flask import Response, jsonify, render_template, request
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.notices import page_queries, showing
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.notices import display, page_queries
+from micro_projects.disclosure.signing import queries
 from micro_projects.disclosure.signing.queries import SignedLog
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
@@ -34,7 +34,7 @@ WHY_NOT = {
 @allow("disclosure.read")
 def logs() -> Any:
     """List all logs, as HTML or JSON according to the Accept header."""
-    all_logs = log_queries.all_signed()
+    all_logs = queries.all_signed()
     if "text/html" in request.headers.get("Accept", ""):
         response = Response(render_template("disclosure/logs.html", logs=all_logs))
     else:
@@ -64,21 +64,21 @@ def _summarise_log(signed_log: SignedLog, all_logs: Sequence[SignedLog]) -> dict
 @allow("disclosure.read")
 def one_log(log: str) -> Any:
     """Show a log's latest checkpoint, keys, witnesses and unsigned entries."""
-    row = log_queries.signed(log)
-    all_logs = log_queries.all_signed()
-    alarm = log_queries.alarm(row.log.id)
+    row = queries.signed(log)
+    all_logs = queries.all_signed()
+    alarm = queries.alarm(row.log.id)
     return render_template(
         "disclosure/log.html",
         log=row.log,
         signed=row.checkpoint,
-        keys=[(key, note.fingerprint(key.public)) for key in log_queries.keys(row.log.id)],
-        witnesses=log_queries.witnesses(row.log.id),
+        keys=[(key, note.fingerprint(key.public)) for key in queries.keys(row.log.id)],
+        witnesses=queries.witnesses(row.log.id),
         alarm=alarm,
         reason=_(WHY_NOT[alarm.what]) if alarm else "",
-        waiting=log_queries.unsigned_entries(row),
+        waiting=queries.unsigned_entries(row),
         before=[other.log for other in all_logs if other.log.id < row.log.id],
         after=[other.log for other in all_logs if other.log.id > row.log.id],
-        showing=showing,
+        showing=display,
     )
 
 
@@ -86,7 +86,7 @@ def one_log(log: str) -> Any:
 @allow("disclosure.read")
 def log_entries(log: str) -> Any:
     """Show a log's entries, newest first, optionally filtered by kind and community."""
-    row, communities = page_queries.log(log), places.communities()
+    row, communities = page_queries.log(log), place_queries.communities()
     kind = paging.after("kind") if paging.after("kind") in disclosure_kinds else ""
     place = next((community for community in communities if community.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None
@@ -96,7 +96,7 @@ def log_entries(log: str) -> Any:
         "disclosure/entries.html",
         log=row,
         page=paging.page(rows, lambda entry: entry.index),
-        showing=showing,
+        showing=display,
         first=before is None,
         kind=kind,
         kinds=[(entry_kind.code, gettext(entry_kind.name)) for entry_kind in disclosure_kinds],

@@ -5,24 +5,20 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db.copying import copy_columns
-from micro_projects.disclosure.facts.own_parts import mark_user_text
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import queries as objections
-from micro_projects.execution.acceptance import check_actions as checking
+from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.execution.acceptance import checklist_actions
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.acceptance.queries import find_skip_reasons
-from micro_projects.execution.kinds import rules as kind_rules
-from micro_projects.execution.kinds.actions import validate_feedback
-from micro_projects.execution.kinds.queries import list_lines
-from micro_projects.execution.kinds.rules import Feedback
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import (
+from micro_projects.execution.project.disclosure_actions import (
     disclose,
     is_latest_notice,
     post,
@@ -32,6 +28,10 @@ from micro_projects.execution.project.disclosing import (
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
+from micro_projects.execution.services_and_goods import rules as goods_rules
+from micro_projects.execution.services_and_goods.actions import validate_feedback
+from micro_projects.execution.services_and_goods.queries import list_lines
+from micro_projects.execution.services_and_goods.rules import Feedback
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -99,7 +99,7 @@ def request_acceptance(
             contract, feedback
         )
     _create_checklist(project, acceptance, now)
-    waiting.complete_task(project, "request_acceptance", now)
+    task_actions.complete_task(project, "request_acceptance", now)
     _ask_to_cosign(project, now)
     message = build_message(REQUESTED, code=project.code, title=project.title)
     disclose(project, "acceptance_requested", message, now, {"number": acceptance.number})
@@ -118,15 +118,15 @@ def _create_checklist(project: Project, acceptance: Acceptance, now: datetime) -
     """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
-    checking.add_items(
+    checklist_actions.add_items(
         acceptance, acceptance_rules.build_checklist(project.kind, titles, by_kind=project.by_kind), now
     )
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
     """Give the project's supervisors a task to co-sign the acceptance, and notify them."""
-    due = places.due_after(now, get_ruleset(project).inspect_days)
-    waiting.open_task(project, "cosign", "supervisor", now, due=due)
+    due = place_queries.due_after(now, get_ruleset(project).inspect_days)
+    task_actions.open_task(project, "cosign", "supervisor", now, due=due)
     inbox.send_notification(
         parties.supervisors(project), build_message(TO_COSIGN, title=project.title, at=due), url(project), now
     )
@@ -159,7 +159,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
         project.retention_until = rules.add_months(hand_over.in_use_on, get_ruleset(project).retention_months)
     apply_transition(project, MACHINE, "accept", by=by, at=now)
-    waiting.complete_task(project, "accept", now)
+    task_actions.complete_task(project, "accept", now)
     _post_acceptance_notice(by, project, acceptance, now, reason=hand_over.reason)
     return acceptance
 
@@ -167,11 +167,11 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
 def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -> None:
     """Raise `Refused` for goods without a custodian, unexplained poor feedback or an unverified purchase."""
     if project.paperwork == "goods":
-        require(hand_over.maintainer.strip() and hand_over.signed_by.strip(), kind_rules.CUSTODIAN_NEEDED)
-    if kind_rules.is_poorly_rated(
+        require(hand_over.maintainer.strip() and hand_over.signed_by.strip(), goods_rules.CUSTODIAN_NEEDED)
+    if goods_rules.is_poorly_rated(
         acceptance.participants_asked, acceptance.participants_satisfied, get_ruleset(project)
     ):
-        require(hand_over.reason.strip(), kind_rules.POOR_FEEDBACK)
+        require(hand_over.reason.strip(), goods_rules.POOR_FEEDBACK)
     if project.purchase:
         require(queries.milestone(project.id, 1).state == "verified", refusals.ACCEPTANCE_EARLY, open=1)
 
@@ -233,7 +233,7 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     if not MACHINE.can(project.state, "accept_again") or not is_latest_notice(notice, project):
         return
     last = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
-    waiting.complete_task(project, "settle", now)
+    task_actions.complete_task(project, "settle", now)
     if outcome == "fact":
         _post_acceptance_notice(by, project, last, now, notice)
         return
@@ -242,13 +242,13 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     )
     project.in_use_on = None  # `retention_until` stays set: it shows that an acceptance was overturned.
     for task in ("reply_account", "answer_account", "decide_account"):
-        waiting.complete_task(project, task, now)
+        task_actions.complete_task(project, task, now)
     repeat = Acceptance(because=outcome)
     copy_columns(last, repeat, exclude=_NOT_REPEATED)
     _add_acceptance(project, repeat, now)
     if outcome == "substance":
-        fault_text = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
-        checking.fault_of_objection(by, project, repeat, fault_text, now)
+        fault_text = objection_queries.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
+        checklist_actions.fault_of_objection(by, project, repeat, fault_text, now)
     else:
         _create_checklist(project, repeat, now)
         _ask_to_cosign(project, now)

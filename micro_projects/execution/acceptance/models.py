@@ -5,10 +5,10 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState
+from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.acceptance.rules import ITEM
 from micro_projects.extensions import Base
 
@@ -94,11 +94,11 @@ class CheckItemEvent(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             text,
             "project",
-            telling.select_by_id(
-                Acceptance.project_id, telling.select_by_id(CheckItem.acceptance_id, item_id)
+            redacted_columns.select_by_id(
+                Acceptance.project_id, redacted_columns.select_by_id(CheckItem.acceptance_id, item_id)
             ),
             "project.rectify",
             "said",
@@ -107,11 +107,11 @@ class CheckItemEvent(Base):
         )
     )
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             text,
             "project",
-            telling.select_by_id(
-                Acceptance.project_id, telling.select_by_id(CheckItem.acceptance_id, item_id)
+            redacted_columns.select_by_id(
+                Acceptance.project_id, redacted_columns.select_by_id(CheckItem.acceptance_id, item_id)
             ),
             "notice.E3",
             "said",

@@ -8,13 +8,13 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, func, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.queries import ModerationStatus
-from micro_projects.deliberation.conduct.rules import ContributionText
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.queries import ModerationStatus
+from micro_projects.deliberation.moderation.rules import ContributionText
 from micro_projects.execution.acceptance.models import (
     Acceptance,
     CheckItem,
@@ -171,7 +171,9 @@ def impressions(project_id: int, before: int, limit: int) -> list[FeedbackRow]:
     """Return a page of residents' feedback, newest first, with ids below `before` (0 for the first page)."""
     statement = _select_feedback_page(project_id, before, limit, paged=bool(before))
     rows = [(row[0], row[1], row[2], row[3]) for row in db.session.execute(*statement)]
-    statuses = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
+    statuses = (
+        moderation_queries.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
+    )
     return [FeedbackRow(*row, statuses["impression", row[0].id]) for row in rows]
 
 
@@ -206,7 +208,7 @@ def count_reported_faults(project_id: int) -> tuple[int, int]:
 
 def impression(project_id: int, token: str) -> Impression:
     """Return the project's feedback entry identified by a URL token. Raises `Refused` (404) if there is none."""
-    key = conduct.find_contribution(token)
+    key = moderation_queries.find_contribution(token)
     row = db.session.get(Impression, key.said_id) if key is not None and key.kind == "impression" else None
     return require_found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
 
@@ -225,7 +227,7 @@ def photo_of(impression_id: int) -> File | None:
 def photo_only_for() -> ColumnElement[int]:
     """Return a SQL expression that restricts a hidden feedback entry's photo to its author (hook implementation)."""
     conditions = (Impression.project_id == File.subject_id, Impression.file_id == File.id)
-    return conduct.author_if_hidden("impression", Impression.id, *conditions)
+    return moderation_queries.author_if_hidden("impression", Impression.id, *conditions)
 
 
 def load_feedback_texts(ids: Sequence[int]) -> dict[int, ContributionText]:

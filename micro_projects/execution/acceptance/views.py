@@ -8,12 +8,10 @@ from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.acceptance import check_actions as checking
+from micro_projects.execution.acceptance import actions, checklist_actions, rules
 from micro_projects.execution.acceptance import queries as acceptance_queries
-from micro_projects.execution.acceptance import rules
 from micro_projects.execution.acceptance.actions import HandOver
-from micro_projects.execution.acceptance.check_actions import Fault
+from micro_projects.execution.acceptance.checklist_actions import Fault
 from micro_projects.execution.acceptance.forms import (
     FaultForm,
     ImpressionForm,
@@ -27,16 +25,20 @@ from micro_projects.execution.acceptance.forms import (
 )
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.kinds.forms import AcceptGoods, AcceptService, RequestServiceAcceptance
 from micro_projects.execution.project import page_queries, parties, queries, refusals
-from micro_projects.execution.project.answering import attach_project_file, handle_project_form
+from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.actions import accept_purchase
 from micro_projects.execution.purchases.queries import find_claim
+from micro_projects.execution.services_and_goods.forms import (
+    AcceptGoods,
+    AcceptService,
+    RequestServiceAcceptance,
+)
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -90,13 +92,13 @@ def request_acceptance(code: str) -> Any:
     def submit_request(at: Any) -> None:
         """Request acceptance with the participants' feedback or the before and after photos."""
         if project.paperwork == "service":
-            acceptance_actions.request_acceptance(
+            actions.request_acceptance(
                 get_actor(), project, form.text.data, at, feedback=form.read_feedback()
             )
             return
         before = attach_project_file(project, form.before.prepared, form.before_alt.data or "", at)
         after = attach_project_file(project, form.after.prepared, form.after_alt.data or "", at)
-        acceptance_actions.request_acceptance(
+        actions.request_acceptance(
             get_actor(), project, form.text.data or "", at, before_file_id=before, after_file_id=after
         )
 
@@ -147,7 +149,7 @@ def cosign(code: str) -> Any:
         """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
-        checking.tick(get_actor(), project, passed, at, form.data.get("reason") or "")
+        checklist_actions.tick(get_actor(), project, passed, at, form.data.get("reason") or "")
 
     return handle_project_form(
         project,
@@ -177,7 +179,7 @@ def fail_item(code: str, number: int) -> Any:
         project,
         "project.cosign",
         form,
-        lambda at: checking.fail(get_actor(), project, number, _read_fault(project, form, at), at),
+        lambda at: checklist_actions.fail(get_actor(), project, number, _read_fault(project, form, at), at),
         title=_("不合格：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         lede=_("写明哪里不行，拍一张照片。承接单位改好后，只复验这一项。"),
@@ -207,9 +209,9 @@ def look_again(code: str, number: int) -> Any:
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _read_fault(project, form, at)
         if form.passed.data == "yes":
-            checking.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
+            checklist_actions.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
         else:
-            checking.fail(get_actor(), project, number, fault, at)
+            checklist_actions.fail(get_actor(), project, number, fault, at)
 
     return handle_project_form(
         project,
@@ -239,7 +241,7 @@ def mend_item(code: str, number: int) -> Any:
     def report_rectified(at: Any) -> None:
         """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-        checking.report_rectified(get_actor(), project, number, form.text.data or "", photo, at)
+        checklist_actions.report_rectified(get_actor(), project, number, form.text.data or "", photo, at)
 
     return handle_project_form(
         project,
@@ -286,7 +288,7 @@ def accept(code: str) -> Any:
             require_unchanged((find_claim(project.id) or claim).id)
             accept_purchase(get_actor(), project, hand_over, at)
         else:
-            acceptance_actions.accept(get_actor(), project, hand_over, at)
+            actions.accept(get_actor(), project, hand_over, at)
 
     return handle_project_form(
         project,
@@ -314,7 +316,7 @@ def reject(code: str) -> Any:
         project,
         "project.accept",
         form,
-        lambda at: checking.reject(
+        lambda at: checklist_actions.reject(
             get_actor(), project, form.number.data, _read_fault(project, form, at), at
         ),
         title=_("退回整改"),

@@ -5,30 +5,29 @@ from __future__ import annotations
 from flask import render_template
 from markupsafe import Markup
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.bank.desk import list_tasks
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.orders import attempt_queries
-from micro_projects.execution.bank.orders import payment_queries as order_payments
+from micro_projects.execution.bank.orders import double_payment_queries, payment_queries
 from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.bank.tasks import list_tasks
+from micro_projects.execution.payments import queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.access import may
 
 
 def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None) -> Markup:
     """Render the bank-status section of a payment's page; empty until the payment is released."""
-    status = order_payments.bank_status(payment.id) if payment.released_at else None
+    status = payment_queries.bank_status(payment.id) if payment.released_at else None
     if status is None:
         return Markup("")
     codes = {payment.id: payment_code(project.code, payment.number)}
     awaits_reversal = status.came_back_on is not None and not status.is_reversed
     # A statement line does not show who returned the money; only the reversal records that.
-    reversal = payment_queries.reversal(payment.id) if status.came_back_on and status.is_reversed else None
+    reversal = queries.reversal(payment.id) if status.came_back_on and status.is_reversed else None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "execution/bank/_payment.html",
@@ -36,7 +35,7 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
             payment=payment,
             way=status,
             cause=reversal.cause if reversal else None,
-            ordered_anew=awaits_reversal and bool(attempt_queries.not_to_reverse(project.path, codes)),
+            ordered_anew=awaits_reversal and bool(double_payment_queries.not_to_reverse(project.path, codes)),
             may_confirm=actor is not None and actor.person_id == status.firm_person,
         )
     )
@@ -44,7 +43,7 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
 
 def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
     """Render the bank status of a project's refunds, keyed by pledge number."""
-    statuses = order_payments.refund_bank_statuses(project.id)
+    statuses = payment_queries.refund_bank_statuses(project.id)
     return {
         number: Markup(  # nosec B704 - a template of ours, escaped there
             render_template(
@@ -61,8 +60,8 @@ def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
 
 
 BINDINGS = (
-    web_hooks.list_desk_items.bind("bank", list_tasks),
-    project_hooks.render_payment_sections.bind(payment_part),
-    project_hooks.render_refund_statuses.bind(refund_parts),
-    web_hooks.backup_restored.bind(order_actions.warn_of_restore),
+    web_hookspecs.list_desk_items.bind("bank", list_tasks),
+    execution_hookspecs.render_payment_sections.bind(payment_part),
+    execution_hookspecs.render_refund_statuses.bind(refund_parts),
+    web_hookspecs.backup_restored.bind(order_actions.warn_of_restore),
 )

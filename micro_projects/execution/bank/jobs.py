@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from datetime import datetime
 from functools import lru_cache
 
-from micro_projects.cycles import queries as cycles
-from micro_projects.execution.bank.differences import actions as reconcile_actions
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.execution.bank.differences import actions as difference_actions
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.rules import RECONCILED_AFTER
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.months import CYCLES, between, month_range
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
@@ -29,7 +29,7 @@ def months(now: datetime) -> Iterator[Due]:
     if not compared:
         return
     published_keys, until = difference_queries.disclosed_months(), month_range(now - RECONCILED_AFTER)[0]
-    posting_ranges = {cycle_id: (first, last) for cycle_id, first, last in ledger.months(now)}
+    posting_ranges = {cycle_id: (first, last) for cycle_id, first, last in funds_queries.months(now)}
     for cycle_id, opened, matched in compared:
         if cycle_id not in posting_ranges:
             continue
@@ -48,7 +48,9 @@ def _list_month_jobs(cycle_id: int, first: datetime, last: datetime, until: date
 def reconcile(due: Due, now: datetime) -> None:
     """Publish the bank reconciliation for the cycle and month in the job's key."""
     cycle_id, _, end = due.key.partition(":")
-    reconcile_actions.reconcile(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), datetime.fromisoformat(end), now)
+    difference_actions.reconcile(
+        CLOCK_ACTOR, cycle_queries.by_id(int(cycle_id)), datetime.fromisoformat(end), now
+    )
 
 
 JOBS = (
@@ -57,6 +59,6 @@ JOBS = (
         months,
         reconcile,
         among=PayingAccount.opened_at.is_not(None),
-        turns_on=lambda now: (ledger.newest_posting(now), difference_queries.newest_entered()),
+        turns_on=lambda now: (funds_queries.newest_posting(now), difference_queries.newest_entered()),
     ),
 )

@@ -9,12 +9,12 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.community.journal.models import HasState
+from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.indexes import index_not_null
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
-from micro_projects.execution.funds.strikes.models import unstruck
+from micro_projects.execution.funds.income_reversals.models import unstruck
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, exists, false, func, null, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
@@ -27,11 +27,11 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.rules import payment_code, refund_code
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds.freezes import queries as freezes
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.freezes import queries as freeze_queries
+from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -130,7 +130,10 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
     query = (
         select(PayingAccount, Place.code, Place.name)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(PayingAccount.path.in_(people.list_ancestor_paths(path)), PayingAccount.closed_at.is_(None))
+        .where(
+            PayingAccount.path.in_(people_queries.list_ancestor_paths(path)),
+            PayingAccount.closed_at.is_(None),
+        )
         .order_by(func.length(PayingAccount.path).desc())
         .limit(1)
     )
@@ -141,7 +144,7 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
 def overlapping(place: Place) -> str | None:
     """Return the name of an ancestor or descendant area of `place` that has an open paying bank account, or None."""
     overlaps = or_(
-        PayingAccount.path.in_(people.list_ancestor_paths(place.path)),
+        PayingAccount.path.in_(people_queries.list_ancestor_paths(place.path)),
         PayingAccount.path.startswith(place.path, autoescape=True),
     )
     query = (
@@ -220,7 +223,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
             account.id,
             account.tail,
             changes,
-            freezes.in_force(SubjectRow.id, SubjectRow.cycle_id),
+            freeze_queries.in_force(SubjectRow.id, SubjectRow.cycle_id),
         )
         .select_from(PaymentRequest)
         .join(Posting, (Posting.voucher_id == PaymentRequest.id) & Posting.act.in_(PAID_OUT))
@@ -258,7 +261,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
             account.id,
             account.tail,
             changes,
-            freezes.in_force(SubjectRow.id, SubjectRow.cycle_id),
+            freeze_queries.in_force(SubjectRow.id, SubjectRow.cycle_id),
         )
         .select_from(PledgeMove)
         .join(Pledge, Pledge.id == PledgeMove.pledge_id)
@@ -398,7 +401,7 @@ def _select_order_payments(order_id: int) -> Select[*tuple[Any, ...]]:
             PersonKey.wrapped,
             is_reversed,
             is_matched,
-            freezes.in_force(SubjectRow.id, SubjectRow.cycle_id),
+            freeze_queries.in_force(SubjectRow.id, SubjectRow.cycle_id),
         )
         .join(PaymentRequest, PaymentRequest.id == OrderedPayment.payment_id)
         .join(Project, Project.id == PaymentRequest.project_id)
@@ -427,7 +430,7 @@ def _select_order_refunds(order_id: int) -> Select[*tuple[Any, ...]]:
             PersonKey.wrapped,
             false(),
             SHOWN,
-            freezes.in_force(SubjectRow.id, SubjectRow.cycle_id),
+            freeze_queries.in_force(SubjectRow.id, SubjectRow.cycle_id),
         )
         .join(PledgeMove, PledgeMove.id == OrderedPayment.refund_id)
         .join(Posting, (Posting.voucher_id == PledgeMove.id) & (Posting.act == PledgeMove.act))

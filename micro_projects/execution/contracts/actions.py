@@ -6,28 +6,28 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.kinds.rules import explain_no_retention
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award
-from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, parties, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_contract_rules, get_ruleset
-from micro_projects.execution.project.disclosing import to_date_argument
+from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
-from micro_projects.execution.project.waiting import end_of
+from micro_projects.execution.project.task_actions import end_of
 from micro_projects.execution.purchases.rules import METHODS
+from micro_projects.execution.services_and_goods.rules import explain_no_retention
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -60,8 +60,8 @@ def open_signing_task(project: Project, now: datetime) -> None:
     Any existing task is replaced, because earlier releases left it open while a notice was corrected.
     """
     days = get_ruleset(project).contract_days
-    waiting.complete_task(project, "contract", now)
-    waiting.open_task(project, "contract", "officer", now, due=places.due_after(now, days))
+    task_actions.complete_task(project, "contract", now)
+    task_actions.open_task(project, "contract", "officer", now, due=place_queries.due_after(now, days))
     award = award_queries.award(project.id)
     if award is not None:
         representative_id = award_queries.get_representative_id(award.contractor_id)
@@ -106,9 +106,9 @@ def contract(
         ended_reason=None,
     )
     store_contract(by, project, signed_contract, parts, "contract", now)
-    waiting.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
-    due = waiting.get_report_deadline(project, terms.ends_on, "request_acceptance")
-    waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
+    task_actions.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
+    due = task_actions.get_report_deadline(project, terms.ends_on, "request_acceptance")
+    task_actions.open_task(project, "request_acceptance", "contractor", now, due=due)
     if signed_contract.advance:
         message = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed_contract.advance)
         representative_id = award_queries.get_representative_id(signed_contract.contractor_id)
@@ -124,13 +124,13 @@ def store_contract(
     db.session.flush()
     add_milestones(project, signed, parts, now)
     apply_transition(project, MACHINE, step, by=by, at=now, contract=signed.id, fen=signed.amount.fen)
-    waiting.complete_task(project, step, now)
+    task_actions.complete_task(project, step, now)
     _post_and_disclose_contract(by, project, signed, parts, now)
 
 
 def require_may_sign(award: Award, now: datetime) -> None:
     """Raise `Refused` if the winning contractor has since been suspended; a scheduled job cancels such awards."""
-    require(firm_queries.suspended_until(award.contractor_id, now) is None, refusals.SUSPENDED_SINCE)
+    require(contractor_queries.suspended_until(award.contractor_id, now) is None, refusals.SUSPENDED_SINCE)
 
 
 def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[PlannedMilestone]) -> None:
@@ -138,7 +138,7 @@ def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequenc
     milestones (`parts`) is valid.
     """
     require(terms.amount > Money(0), NOTHING_TO_MOVE)
-    limit = min(awarded, ledger.balance(project.id, "committed"))
+    limit = min(awarded, funds_queries.balance(project.id, "committed"))
     require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
     require_plan(project, terms, parts)
 
@@ -185,12 +185,12 @@ def add_milestones(
         )
         db.session.add(milestone)
         db.session.flush()
-        waiting.open_task(
+        task_actions.open_task(
             project,
             "deliver",
             "contractor",
             now,
-            due=waiting.get_report_deadline(project, part.due_on, "deliver"),
+            due=task_actions.get_report_deadline(project, part.due_on, "deliver"),
             ref_id=milestone.id,
             title=part.title,
         )
@@ -224,7 +224,7 @@ def _post_and_disclose_contract(
     """Post the contract's amount to the ledger and publish its terms and milestones."""
     contractor = db.session.get_one(Contractor, signed_contract.contractor_id)
     message = _describe_contract(project, signed_contract, contractor, len(parts))
-    funds.contract(
+    project_actions.contract(
         by,
         project.subject,
         signed_contract.amount,

@@ -5,9 +5,9 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState
+from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.project.machine import VARIATION
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -95,7 +95,7 @@ class Variation(HasState, Base):
     """The officer's reason or, for a lapsed variation, a key of `machine.LAPSES`."""
     effective_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at
         )
     )

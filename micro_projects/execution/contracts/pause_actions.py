@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from micro_projects.community.journal.actions import apply_transition
+from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.execution.contracts.pause_models import Pause
-from micro_projects.execution.project import parties, queries, refusals, waiting
-from micro_projects.execution.project.disclosing import disclose, to_date_argument
+from micro_projects.execution.project import parties, queries, refusals, task_actions
+from micro_projects.execution.project.disclosure_actions import disclose, to_date_argument
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -45,8 +45,8 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
     )
     db.session.add(pause)
     apply_transition(project, MACHINE, "suspend", by=by, at=now)
-    waiting.pause(project)
-    waiting.open_task(project, "resume", "officer", now, due=waiting.end_of(until))
+    task_actions.pause(project)
+    task_actions.open_task(project, "resume", "officer", now, due=task_actions.end_of(until))
     message = build_message(
         SUSPENDED, code=project.code, title=project.title, reason=reason, until=to_date_argument(until)
     )
@@ -75,7 +75,7 @@ def resume(by: Actor, project: Project, reason: str, now: datetime) -> None:
     days = (now.astimezone(ZONE).date() - pause.at.astimezone(ZONE).date()).days
     pause.resumed_at, pause.resumed_by, pause.resumed_reason, pause.days = now, by.id, reason, days
     apply_transition(project, MACHINE, "resume", by=by, at=now)
-    waiting.complete_task(project, "resume", now)
-    waiting.postpone(project, days, now)
+    task_actions.complete_task(project, "resume", now)
+    task_actions.postpone(project, days, now)
     message = build_message(RESUMED, code=project.code, title=project.title, reason=reason, days=days)
     disclose(project, "resume", message, now, {"days": days, "reason": reason})

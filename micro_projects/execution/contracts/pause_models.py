@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.settlement.models import reason_withheld
 from micro_projects.extensions import Base
 
@@ -40,12 +40,12 @@ class Pause(Base):
     days: Mapped[int | None]
     """The number of days by which unfinished deadlines were extended."""
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
+        redacted_columns.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
     )
     resumed_reason_told: Mapped[str | None] = column_property(
         case(
-            (reason_withheld(resumed_reason, project_id), telling.WITHHELD),
-            else_=telling.redact_column(
+            (reason_withheld(resumed_reason, project_id), redacted_columns.WITHHELD),
+            else_=redacted_columns.redact_column(
                 resumed_reason, "project", project_id, "project.resume", "facts", at=resumed_at
             ),
         ),

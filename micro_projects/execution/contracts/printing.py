@@ -7,10 +7,10 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import KINDS, Ruleset
-from micro_projects.disclosure.redactions.telling import WITHHELD
+from micro_projects.cycles.ruleset.definition import KINDS, Ruleset
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import day

@@ -6,16 +6,16 @@ from typing import NamedTuple
 
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.queries import select_year_ids
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.models import Award, Quotation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import ProposalVersion
 
 
@@ -40,7 +40,10 @@ def basis(project: Project) -> ContractBasis | None:
     if row is None:
         return None
     return ContractBasis(
-        row[0], row[1], row[2], proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
+        row[0],
+        row[1],
+        row[2],
+        proposal_queries.versions([project.proposal_id or 0]).get(project.proposal_id or 0),
     )
 
 

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.year.queries import find_available
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.conditions import payable
@@ -27,10 +27,10 @@ from micro_projects.execution.project import (
     queries,
     refusals,
     rules,
-    waiting,
+    task_actions,
 )
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose, is_latest_notice, post
+from micro_projects.execution.project.disclosure_actions import disclose, is_latest_notice, post
 from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
@@ -122,9 +122,9 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     db.session.add(variation)
     db.session.flush()
     number, fen = variation.number, variation.amount.fen
-    journal.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
+    audit_trail.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     task, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
-    waiting.open_task(project, task, holder, now)
+    task_actions.open_task(project, task, holder, now)
     message = build_message(PROPOSED, **_build_message_params(project, variation), reason=variation.reason)
     disclose(project, "variation_proposed", message, now, _build_log_facts(variation))
     return variation
@@ -141,14 +141,14 @@ def require_within(
     if milestone is not None and amount > ZERO:  # The increase would be paid without any inspection.
         require(milestone.state != "verified", refusals.VERIFIED_ALREADY, milestone=milestone.title)
     if amount > ZERO:
-        total = project.approved + ledger.total(project.id, "supplement") + amount
+        total = project.approved + funds_queries.total(project.id, "supplement") + amount
         require(total <= project.cap, refusals.OVER_CAP, total=total, cap=project.cap)
         assert project.cycle_id is not None
         promised = ZERO if noticed else on_notice_elsewhere(project)
         available = max(find_available(project.cycle_id, "variation_reserve") - promised, ZERO)
         require(amount <= available, refusals.OVER_RESERVE, left=available, amount=amount)
     if milestone is not None and amount < ZERO:
-        limit = min(payable(milestone), ledger.balance(project.id, "contracted"))
+        limit = min(payable(milestone), funds_queries.balance(project.id, "contracted"))
         require(-amount <= limit, refusals.OVER_REDUCED, limit=limit)
 
 
@@ -194,9 +194,9 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
         return
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     apply_transition(variation, VARIATION, "carry" if carried else "lose", by=by, at=now, project=project.id)
-    waiting.complete_task(project, "vary_council", now)
+    task_actions.complete_task(project, "vary_council", now)
     if carried:
-        waiting.open_task(project, "vary_officer", "officer", now)
+        task_actions.open_task(project, "vary_officer", "officer", now)
     else:
         _announce_variation_ended(project, variation, now)
 
@@ -214,7 +214,7 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     if refused := obstacle(project, variation):
         raise refused
     variation.decided_by = by.id
-    waiting.complete_task(project, "vary_officer", now)
+    task_actions.complete_task(project, "vary_officer", now)
     if variation.council:
         apply_transition(variation, VARIATION, "post", by=by, at=now, project=project.id)
         message = _build_notice_text(project, variation)
@@ -257,7 +257,7 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
     require(reason.strip(), refusals.REASON_NEEDED)
     variation.decided_by, variation.decided_reason = by.id, reason
     apply_transition(variation, VARIATION, "refuse", by=by, at=now, project=project.id)
-    waiting.complete_task(project, "vary_officer", now)
+    task_actions.complete_task(project, "vary_officer", now)
     _announce_variation_ended(project, variation, now)
 
 
@@ -344,11 +344,11 @@ def _apply_variation(by: Actor, project: Project, variation: Variation, now: dat
     if variation.milestone_id is None:
         _void_invitation_if_rescoped(project, variation, now)
     elif variation.days:
-        waiting.postpone(project, variation.days, now, variation.milestone_id)
+        task_actions.postpone(project, variation.days, now, variation.milestone_id)
     if variation.amount and variation.contract_id is None:
-        funds.add(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
+        project_actions.add(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
     elif variation.amount:
-        funds.vary(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
+        project_actions.vary(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
     else:
         disclose(project, "variation", message, now, _build_log_facts(variation))
     procedure_actions.apply_limit(by, project.id, now)

@@ -9,19 +9,17 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts import pause_actions
-from micro_projects.execution.contracts import printing as contract_printing
+from micro_projects.execution.contracts import pause_actions, printing, template
 from micro_projects.execution.contracts import queries as contract_queries
-from micro_projects.execution.contracts import template as contract_template
 from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import ContractBasis
 from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.project.actions import get_contract_rules
-from micro_projects.execution.project.answering import handle_project_form
+from micro_projects.execution.project.form_handling import handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import require, require_found
-from micro_projects.proposals.proposal.withheld import redact_version
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.formatting import ZONE
@@ -63,9 +61,9 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
     today, ruleset = now().astimezone(ZONE).date(), get_contract_rules(project)
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
     max_advance, days = ruleset.share(ruleset.advance, basis.award.amount), basis.quotation.days or 0
-    draft = contract_template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
-    if project.paperwork != "works" and days <= contract_template.SHORT_DAYS:
-        draft = contract_template.draft_short(project.kind, number, basis.award.amount, days, today)
+    draft = template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
+    if project.paperwork != "works" and days <= template.SHORT_DAYS:
+        draft = template.draft_short(project.kind, number, basis.award.amount, days, today)
     form = ContractForm.drafted(*draft).with_room()
     if project.paperwork != "works":
         form.starts_on.label.text, form.ends_on.label.text = _("开始日期"), _("结束日期")
@@ -91,7 +89,7 @@ def contract_text(code: str) -> Any:
     )
     arguments = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
-        lambda: contract_printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"
+        lambda: printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"
     )
 
 

@@ -9,11 +9,11 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.funds import queries, rules
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
@@ -188,7 +188,7 @@ def _disclose_transaction(
 ) -> LogEntry:
     """Record a ledger transaction in the audit trail and publish its postings; return the public log entry."""
     ref = Subject(subject.kind, subject.id)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, f"funds.{act}", ref, now, postings=[posting["number"] for posting in postings]
     )
     return disclose(

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from micro_projects.execution.funds.freezes.rules import GROUNDS
-from micro_projects.execution.funds.offices import OFFICES
 from micro_projects.execution.funds.pledges.rules import PARTIES
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
+from micro_projects.execution.funds.two_person_rule import OFFICES
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 

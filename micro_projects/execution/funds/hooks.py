@@ -8,20 +8,20 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.funds import actions, queries
-from micro_projects.execution.funds.desk import list_tasks
 from micro_projects.execution.funds.statement import closing_actions
+from micro_projects.execution.funds.tasks import list_tasks
 from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.voting import hookspecs as voting_hookspecs
+from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.web import hookspecs as web_hookspecs
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -33,7 +33,7 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
     """Reserve a frozen round's budget (X1), first releasing unclaimed money left from the round before."""
-    for previous_round in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
+    for previous_round in round_queries.of_cycle(round_.subject.cycle_id)[-2:-1]:
         actions.release_voided(by, previous_round.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
@@ -48,7 +48,7 @@ def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:
     """Return a voided round's budget to the pool (P12)."""
     # After a late objection, the reserved money may already belong to the other procedure's round.
-    if not any(other.id > round_.id for other in rounds.of_cycle(round_.subject.cycle_id)):
+    if not any(other.id > round_.id for other in round_queries.of_cycle(round_.subject.cycle_id)):
         actions.release_voided(by, round_.subject, now)
 
 
@@ -76,7 +76,7 @@ def _find_urgent_reserve(cycle_id: int) -> Money:
     """Return the year's urgent reserve, less what other batches have promised or put on public notice."""
     available = queries.balance(cycle_id, "urgent_reserve")
     for other in year_queries.list_other_batches(cycle_id):
-        on_notice = Money.sum(proposal.estimate for proposal in proposals.urgent_on_notice(other.id))
+        on_notice = Money.sum(proposal.estimate for proposal in proposal_queries.urgent_on_notice(other.id))
         available += queries.balance(other.id, "urgent_reserve") - queries.promised(other.id) - on_notice
     return available
 
@@ -92,23 +92,23 @@ def overshoot_available(cycle_id: int) -> Money:
     """
     if queries.overshot(cycle_id):
         return ZERO
-    on_notice = Money.sum(proposal.estimate for proposal in proposals.urgent_on_notice(cycle_id))
+    on_notice = Money.sum(proposal.estimate for proposal in proposal_queries.urgent_on_notice(cycle_id))
     return max(ZERO, _find_urgent_reserve(cycle_id) - on_notice)
 
 
 BINDINGS = (
-    voting_hooks.get_round_budget.bind(pool_available),
-    proposal_hooks.get_urgent_budget.bind(urgent_available),
-    voting_hooks.get_allowed_overshoot.bind(overshoot_available),
-    web_hooks.list_desk_items.bind("funds", list_tasks),
-    voting_hooks.check_budget_held_elsewhere.bind(year_queries.is_held_elsewhere),
-    cycle_hooks.check_year_closed.bind(year_queries.is_closed),
-    cycle_hooks.cycle_opened.bind(cycle_opened),
-    cycle_hooks.cycle_ended.bind(closing_actions.close_finished_year),
-    voting_hooks.round_frozen.bind(round_frozen),
-    voting_hooks.round_voiding.bind(round_voiding),
-    voting_hooks.round_voided.bind(round_voided),
-    cycle_hooks.check_cycle_unfinished.bind(cycle_unfinished),
-    cycle_hooks.select_cycle_unfinished.bind(queries.cycle_waits),
-    project_hooks.collect_project_links.bind(project_links),
+    voting_hookspecs.get_round_budget.bind(pool_available),
+    proposal_hookspecs.get_urgent_budget.bind(urgent_available),
+    voting_hookspecs.get_allowed_overshoot.bind(overshoot_available),
+    web_hookspecs.list_desk_items.bind("funds", list_tasks),
+    voting_hookspecs.check_budget_held_elsewhere.bind(year_queries.is_held_elsewhere),
+    cycle_hookspecs.check_year_closed.bind(year_queries.is_closed),
+    cycle_hookspecs.cycle_opened.bind(cycle_opened),
+    cycle_hookspecs.cycle_ended.bind(closing_actions.close_finished_year),
+    voting_hookspecs.round_frozen.bind(round_frozen),
+    voting_hookspecs.round_voiding.bind(round_voiding),
+    voting_hookspecs.round_voided.bind(round_voided),
+    cycle_hookspecs.check_cycle_unfinished.bind(cycle_unfinished),
+    cycle_hookspecs.select_cycle_unfinished.bind(queries.cycle_waits),
+    execution_hookspecs.collect_project_links.bind(project_links),
 )

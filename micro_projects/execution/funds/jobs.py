@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import date, datetime
 from functools import lru_cache
 
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.months import CYCLES, between, month_range
 from micro_projects.execution.funds.statement import closing_actions
@@ -25,7 +25,7 @@ def find_unclaimed_budgets(now: datetime) -> Iterator[Due]:
 
 def release_rest(due: Due, now: datetime) -> None:
     """Return the unclaimed round budget of the cycle identified by `due` to its pool."""
-    actions.release_rest(CLOCK_ACTOR, cycles.by_id(int(due.key.partition(":")[0])), now)
+    actions.release_rest(CLOCK_ACTOR, cycle_queries.by_id(int(due.key.partition(":")[0])), now)
 
 
 def months(now: datetime) -> Iterator[Due]:
@@ -47,7 +47,7 @@ def disclose_month(due: Due, now: datetime) -> None:
     """Publish the monthly statement of the cycle and month identified by `due`."""
     cycle_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
-    closing_actions.disclose_month(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), start, due.due_at, now)
+    closing_actions.disclose_month(CLOCK_ACTOR, cycle_queries.by_id(int(cycle_id)), start, due.due_at, now)
 
 
 def list_finished_years(now: datetime) -> Iterator[Due]:
@@ -59,7 +59,7 @@ def list_finished_years(now: datetime) -> Iterator[Due]:
 def close_year(due: Due, now: datetime) -> None:
     """Close the year of the cycle identified by `due`."""
     require_due(year_queries.list_closable(now, int(due.key)))
-    closing_actions.close_finished_year(cycles.by_id(int(due.key)), CLOCK_ACTOR, now)
+    closing_actions.close_finished_year(cycle_queries.by_id(int(due.key)), CLOCK_ACTOR, now)
 
 
 JOBS = (

@@ -10,10 +10,10 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
 from micro_projects.execution.funds.statement.closing_models import Closing
-from micro_projects.execution.funds.strikes.models import IncomeReversal
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -40,7 +40,8 @@ class LedgerAccount(Base):
         ),
         CheckConstraint(f"kind IN ({_format_sql_list(ACCOUNTS)})", name="kind"),
         CheckConstraint(
-            f"(balance <= 0 AND kind IN ({_format_sql_list(SOURCES)})) OR (balance >= 0 AND kind NOT IN ({_format_sql_list(SOURCES)}))",
+            f"(balance <= 0 AND kind IN ({_format_sql_list(SOURCES)})) "
+            f"OR (balance >= 0 AND kind NOT IN ({_format_sql_list(SOURCES)}))",
             name="balance",
         ),
         CheckConstraint(f"(kind IN ({_format_sql_list(OF_PROJECT)})) = (owner_id <> cycle_id)", name="owner"),

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -34,7 +34,7 @@ def notify_rejected(
     `by` is never notified. `page` is the link's path below the cycle's money page.
     """
     place, at_once = cycle.code.rpartition("-")[0], words.msgid == FREEZE_DECLINED
-    recipients = {holder.person_id for holder in people.holders(cycle.path, now, (office,))}
+    recipients = {holder.person_id for holder in people_queries.holders(cycle.path, now, (office,))}
     if to in recipients:
         recipients = {to}
     else:

@@ -6,16 +6,20 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.funds import months, queries, rules
-from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.form_handling import build_breadcrumbs, titles
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.statement import closing_queries, total_queries
-from micro_projects.execution.funds.statement.adding_up import add_up
-from micro_projects.execution.funds.statement.words import describe_unconfirmed, describe_use, flow_chart_data
+from micro_projects.execution.funds.statement.calculation import add_up
+from micro_projects.execution.funds.statement.summaries import (
+    describe_unconfirmed,
+    describe_use,
+    flow_chart_data,
+)
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.web import formatting, paging
@@ -30,7 +34,11 @@ NEWEST = 5
 @allow("funds.read")
 def money(place: str, year: Slug) -> Any:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
-    community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
+    community, cycle, actor = (
+        place_queries.place(place),
+        cycle_queries.cycle(place, year),
+        get_actor_or_none(),
+    )
     statement = add_up(closing_queries.flow_totals(cycle.id))
     return render_template(
         "execution/funds/money.html",
@@ -56,7 +64,7 @@ def money(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def postings(place: str, year: Slug) -> Any:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
     month, project_code = request.args.get("month", ""), request.args.get("project", "")[:80]
     span, before = months.parse_month(month), paging.after_id("before")
     rows = queries.postings(cycle.id, before=before, limit=paging.SIZE + 1, about=project_code, span=span)

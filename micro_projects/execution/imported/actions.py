@@ -8,10 +8,10 @@ from dataclasses import fields
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.imported import queries, rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.planning import Plan
@@ -54,7 +54,7 @@ def _store_lines(by: Actor, place: Place, lines: Sequence[rules.ImportedLine], n
     ]
     db.session.add_all(rows)
     db.session.flush()
-    journal.write_audit_entry(by, "project.import", None, now, place=place.id, count=len(rows))
+    audit_trail.write_audit_entry(by, "project.import", None, now, place=place.id, count=len(rows))
     message = build_message(IMPORTED, place=place.name, count=len(rows))
     facts = {"imported": [describe_line(row) for row in rows]}
     disclose("project.imported", message, place_id=place.id, path=place.path, at=now, facts=facts)
@@ -72,7 +72,7 @@ def withdraw_import(by: Actor, row: ImportedProject, reason: str, now: datetime)
     permit(by, "project.import", row.place_id, row.path)
     require(row.project_id is None and row.withdrawn_at is None, rules.NOT_WAITING)
     row.withdrawn_at = now
-    journal.write_audit_entry(by, "project.withdraw_import", None, now, place=row.place_id, code=row.code)
+    audit_trail.write_audit_entry(by, "project.withdraw_import", None, now, place=row.place_id, code=row.code)
     message, facts = (
         build_message(WITHDRAWN, code=row.code),
         {"code": row.code, "reason": mark_user_text(reason)},

@@ -1,6 +1,6 @@
 """What importing projects publishes in the public log."""
 
-from micro_projects.cycles.pack import KINDS as PROJECT_KINDS
+from micro_projects.cycles.ruleset.definition import KINDS as PROJECT_KINDS
 from micro_projects.execution.imported.rules import STAGES
 from micro_projects.execution.project.machine import STATES
 from micro_projects.kernel.disclosure import DisclosureKind

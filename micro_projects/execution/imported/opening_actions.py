@@ -6,21 +6,21 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.actions import require_independent_signer
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.actions import add_milestones, build_contract_facts
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.template import PlannedMilestone
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import actions as funds
+from micro_projects.execution.funds import actions as funds_actions
 from micro_projects.execution.imported import queries, rules
 from micro_projects.execution.imported.actions import describe_line
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import waiting
+from micro_projects.execution.procurement.conflict_queries import require_untied
+from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -54,7 +54,9 @@ def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
     permit(by, "project.import", row.place_id, row.path)
     require(row.is_waiting and row.vouched_by is None, rules.NOT_WAITING)
     row.prepared_by = by.id
-    journal.write_audit_entry(by, "project.vouch_for_balances", None, now, place=row.place_id, code=row.code)
+    audit_trail.write_audit_entry(
+        by, "project.vouch_for_balances", None, now, place=row.place_id, code=row.code
+    )
 
 
 def confirm_balances(
@@ -76,10 +78,10 @@ def confirm_balances(
     if row.contracted:
         facts |= _continue_contract(by, project, row, require_found(terms, rules.NO_TERMS), now)
     else:
-        waiting.open_task(
-            project, "procure", "officer", now, due=places.due_after(now, cycle.pack.procure_days)
+        task_actions.open_task(
+            project, "procure", "officer", now, due=place_queries.due_after(now, cycle.pack.procure_days)
         )
-    journal.apply_transition(project, MACHINE, rules.RUNNING[row.stage], by=by, at=now)
+    audit_trail.apply_transition(project, MACHINE, rules.RUNNING[row.stage], by=by, at=now)
     paid = row.paid or ZERO
     moves = (
         ("pool" if from_budget else "grant", "committed", row.contracted or row.budget),
@@ -87,15 +89,17 @@ def confirm_balances(
         ("contracted", "paid", paid),
     )
     message = build_message(OPENED, code=project.code, title=project.title, paid=paid, unpaid=row.unpaid)
-    funds.post(by, "opening", project.subject, moves, message, now, facts=facts | {"became": project.state})
-    project_hooks.project_funded.emit(project, by, now)
+    funds_actions.post(
+        by, "opening", project.subject, moves, message, now, facts=facts | {"became": project.state}
+    )
+    execution_hookspecs.project_funded.emit(project, by, now)
     return project
 
 
 def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Project:
     """Create a project without a proposal. Its code starts with the cycle's, as the verifier expects."""
     code = f"{cycle.code}-{row.code.rpartition('-')[2]}"
-    subject = journal.new_subject("project", code, row.place_id, row.path, cycle.id)
+    subject = audit_trail.new_subject("project", code, row.place_id, row.path, cycle.id)
     approved = max(row.budget, row.contracted or ZERO)
     project = Project(
         id=subject.id,
@@ -142,10 +146,10 @@ def _continue_contract(
     db.session.flush()
     parts, due = (
         [PlannedMilestone(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)],
-        waiting.end_of(terms.ends_on),
+        task_actions.end_of(terms.ends_on),
     )
     add_milestones(project, contract, parts, now)
     if row.stage == "contracted":
-        waiting.open_task(project, "start", "worker", now, due=due)
-    waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
+        task_actions.open_task(project, "start", "worker", now, due=due)
+    task_actions.open_task(project, "request_acceptance", "contractor", now, due=due)
     return build_contract_facts(project, contract, terms.contractor, parts)

@@ -6,11 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, fields, replace
 
-from micro_projects.community.places import naming
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import name_matching
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.imported import queries
-from micro_projects.execution.imported.reading import Entry, Ledger, list_notes
+from micro_projects.execution.imported.ledger_parser import Entry, Ledger, list_notes
 from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, ImportedLine, fold_name
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
@@ -43,7 +43,7 @@ class Plan:
 
 def plan_import(ledger: Ledger, communities: Sequence[Place]) -> Plan:
     """Return what importing the ledger into these communities would add."""
-    labels = places.choices(communities)
+    labels = place_queries.choices(communities)
     matched = _match_communities(ledger, communities, labels)
     faults, options = list(ledger.read.faults), tuple(labels.values())
     rows_by_note: defaultdict[str, list[int]] = defaultdict(list)
@@ -68,11 +68,13 @@ def _match_communities(
 ) -> dict[str, Place]:
     """Return the community for each spelling in the ledger that fits exactly one."""
     all_communities = {
-        key: community for key, community in places.by_names().items() if community.level == "community"
+        key: community
+        for key, community in place_queries.by_names().items()
+        if community.level == "community"
     }
     # A community without a district has a shorter key, and the index tells levels by length.
     all_communities = {("", "", *key)[-3:]: community for key, community in all_communities.items()}
-    names = naming.Names({key: community.code for key, community in all_communities.items()})
+    names = name_matching.Names({key: community.code for key, community in all_communities.items()})
     matched = {labels[community.code]: community for community in communities}
     for spelling in {entry.community for entry in ledger.entries} - matched.keys():
         if spelling:

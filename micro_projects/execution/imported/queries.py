@@ -6,11 +6,11 @@ from collections.abc import Collection, Sequence
 
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.models import Project

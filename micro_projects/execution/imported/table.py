@@ -6,10 +6,10 @@ import re
 from collections.abc import Mapping, Sequence
 from datetime import date
 
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.imported.rules import STAGES
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Column, Kind, Table, kinds
+from micro_projects.tables import Column, Kind, Table, cell_types
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.workbook import Value
 
@@ -63,19 +63,19 @@ def _build_choice(labels: Mapping[str, str], patterns: Sequence[tuple[str, str]]
 
     def read_cell(value: Value, _: ColumnFormat) -> str:
         """Parse a cell."""
-        if code := match_code(kinds.as_text(value)):
+        if code := match_code(cell_types.as_text(value)):
             return code
-        raise CellError(kinds.NOT_CHOICE, value, choices="、".join(labels.values()))
+        raise CellError(cell_types.NOT_CHOICE, value, choices="、".join(labels.values()))
 
     return Kind(read_cell, words=labels, looks=match_code)
 
 
 def _read_date(value: Value, column_format: ColumnFormat) -> date | str:
     """Parse a date. A month or a year stays text, so that no day is made up."""
-    text = kinds.compact(value)
+    text = cell_types.compact(value)
     if NOTHING.fullmatch(text):
         return ""
-    return text if _MONTH.fullmatch(text) else kinds.DAY.read(value, column_format)
+    return text if _MONTH.fullmatch(text) else cell_types.DAY.read(value, column_format)
 
 
 def _read_year(typed: str) -> int:
@@ -97,7 +97,7 @@ LEDGER = Table(
         Column(
             "title",
             "项目名称",
-            kinds.TEXT,
+            cell_types.TEXT,
             _combine_words("项目 实事 微实事 民生微实事 实事项目 事项 工程 活动", "名称")
             + " 项目 事项 名称 项目内容 实事内容",
             required=True,
@@ -105,20 +105,20 @@ LEDGER = Table(
         Column(
             "community",
             "社区",
-            kinds.TEXT,
+            cell_types.TEXT,
             "社区名称 所属社区 所在社区 实施社区 申报社区 责任社区 村 村居 村社区 居委会 工作站",
             looks=re.compile(r"\w{1,12}(社区|村|居委会|工作站)").fullmatch,
         ),
         Column(
             "year",
             "年度",
-            kinds.make_validated_type(_read_year, None),
+            cell_types.make_validated_type(_read_year, None),
             "年份 项目年度 立项年度 实施年度 所属年度 预算年度",
         ),
         Column(
             "batch",
             "批次",
-            kinds.TEXT,
+            cell_types.TEXT,
             "项目批次 申报批次 立项批次 期次",
             looks=re.compile(r".{0,6}第.{1,2}批次?").fullmatch,
         ),
@@ -131,7 +131,7 @@ LEDGER = Table(
         Column(
             "budget",
             "预算金额",
-            kinds.AMOUNT,
+            cell_types.AMOUNT,
             "立项金额 批复金额 批准金额 核定金额 审批金额 "
             "批复预算 立项预算 项目预算 预算 概算 计划投资 总投资 "
             + _combine_words(
@@ -144,13 +144,13 @@ LEDGER = Table(
         Column(
             "contracted",
             "合同金额",
-            kinds.AMOUNT,
+            cell_types.AMOUNT,
             _combine_words("合同 签约 中标 成交 中选", _MONEY) + " 合同总价 合同价款 合同总金额 采购金额",
         ),
         Column(
             "paid",
             "已支付",
-            kinds.AMOUNT,
+            cell_types.AMOUNT,
             _combine_words(
                 "累计支付 累计已付 累计已支付 累计拨付 累计付款 累计支出 已支付 已付 已拨付", _MONEY
             )
@@ -161,7 +161,7 @@ LEDGER = Table(
         Column(
             "contractor",
             "承接单位",
-            kinds.TEXT,
+            cell_types.TEXT,
             "供应商 供应商名称 中标单位 中标供应商 成交供应商 乙方 服务机构 服务商 "
             + _combine_words("承接 承建 承包 施工 供货 承办 实施 执行", _BODY),
             looks=re.compile(r".{2,40}(公司|服务中心|服务社|协会|商行|事务所)").fullmatch,
@@ -169,7 +169,7 @@ LEDGER = Table(
         Column(
             "location",
             "地点",
-            kinds.TEXT,
+            cell_types.TEXT,
             "实施地点 项目地点 建设地点 项目地址 地址 位置",
         ),
         Column(
@@ -192,7 +192,7 @@ LEDGER = Table(
             "实施情况 办理情况 推进情况 项目进度 实施进度 当前进度 进度 是否完成 是否完工 是否办结 status",
             required=True,
         ),
-        Column("unit", "金额单位", kinds.choice({"元": "元", "万元": "万元"}, "")),
+        Column("unit", "金额单位", cell_types.choice({"元": "元", "万元": "万元"}, "")),
     ),
     most=5_000,
 )

@@ -7,14 +7,14 @@ from typing import Any
 from flask import render_template, request, url_for
 
 from micro_projects.community.people import pending_files
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.imported import actions, queries, rules
 from micro_projects.execution.imported.forms import UploadForm
+from micro_projects.execution.imported.ledger_parser import Ledger, read_ledger
 from micro_projects.execution.imported.planning import plan_import
-from micro_projects.execution.imported.reading import Ledger, read_ledger
 from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -67,7 +67,7 @@ def _list_communities() -> list[Place]:
     """Return the communities into which the user may import."""
     return [
         community
-        for community in places.communities()
+        for community in place_queries.communities()
         if may(get_actor(), "project.import", community.id, community.path)
     ]
 

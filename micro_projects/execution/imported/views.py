@@ -9,14 +9,14 @@ from flask import render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles.pack import KINDS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.imported import actions, opening_actions, queries, rules
 from micro_projects.execution.imported.forms import ContractOpeningForm, OpeningForm, WithdrawForm
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project import award_queries
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -127,8 +127,8 @@ def _render_page(
     return render_template(
         "execution/imported/project.html",
         row=row,
-        place=places.by_id(row.place_id),
-        continued=projects.by_id(row.project_id) if row.project_id else None,
+        place=place_queries.by_id(row.place_id),
+        continued=project_queries.by_id(row.project_id) if row.project_id else None,
         open_cycle=queries.find_open_cycle(row) if confirms else None,
         opening=(opening or _build_opening_form(row)) if confirms else None,
         withdrawal=(withdrawal or WithdrawForm(None)) if edits else None,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.invoices import queries, rules
 from micro_projects.execution.invoices.models import Invoice, InvoiceCorrection
 from micro_projects.execution.invoices.rules import InvoiceDetails
@@ -65,7 +65,7 @@ def correct(
     values = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
     db.session.add(InvoiceCorrection(payment_id=request.id, **values, by_id=by.id, at=now))
     db.session.flush()
-    journal.write_audit_entry(by, "project.correct_invoice", project.ref, now, number=request.number)
+    audit_trail.write_audit_entry(by, "project.correct_invoice", project.ref, now, number=request.number)
 
 
 def complete(
@@ -76,4 +76,4 @@ def complete(
     require(not project.purchase, NOT_FOR_PURCHASE)
     require(not request.used_before and queries.of_request(request).invoice is None, rules.KNOWN)
     store(request, queries.issuer(request), details, now)
-    journal.write_audit_entry(by, "project.complete_invoice", project.ref, now, number=request.number)
+    audit_trail.write_audit_entry(by, "project.complete_invoice", project.ref, now, number=request.number)

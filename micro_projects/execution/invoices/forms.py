@@ -8,12 +8,12 @@ from flask_babel import lazy_gettext as _l
 from wtforms import DateField, RadioField, StringField
 from wtforms.validators import Optional, StopValidation
 
-from micro_projects.community.files import preparing, storage
+from micro_projects.community.files import storage, uploads
 from micro_projects.community.files.forms import UploadField
 from micro_projects.community.files.models import OFD, XML
-from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.files.rules import MOST_BYTES, TOO_BIG
-from micro_projects.execution.invoices.reading import ParsedInvoice, read
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.execution.invoices.parser import ParsedInvoice, read
 from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.kernel.refusal import require
 from micro_projects.web.forms import (
@@ -35,11 +35,11 @@ def prepare_invoice(stream: IO[bytes]) -> StoredUpload:
     start = stream.read(64)
     stream.seek(0)
     if not start.lstrip(b"\xef\xbb\xbf\r\n\t ").startswith((b"PK\x03\x04", b"<")):
-        return preparing.prepare(stream)
+        return uploads.prepare(stream)
     body = stream.read(MOST_BYTES + 1)
     require(len(body) <= MOST_BYTES, TOO_BIG)
     _, invoice_bytes = read(body)
-    return preparing.prepare_as(OFD if invoice_bytes.startswith(b"PK") else XML, invoice_bytes)
+    return uploads.prepare_as(OFD if invoice_bytes.startswith(b"PK") else XML, invoice_bytes)
 
 
 class InvoiceField(UploadField):

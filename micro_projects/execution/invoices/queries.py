@@ -8,17 +8,17 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.models import PayingAccount
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.invoices.reading import read
+from micro_projects.execution.invoices.parser import read
 from micro_projects.execution.invoices.rules import PayingBody
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award
@@ -88,7 +88,7 @@ def find_paying_bodies(path: str) -> list[PayingBody]:
     rows = db.session.execute(
         select(Place.name, Place.level, PayingAccount.holder)
         .outerjoin(PayingAccount, in_use)
-        .where(Place.path.in_(people.list_ancestor_paths(path)))
+        .where(Place.path.in_(people_queries.list_ancestor_paths(path)))
         .order_by(Place.path)
     ).all()
     names = [row.name for row in rows]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.execution.bank.rules import plain_name
-from micro_projects.execution.invoices.reading import ParsedInvoice
+from micro_projects.execution.invoices.parser import ParsedInvoice
 from micro_projects.execution.payments.rules import Condition, invoice_number
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require

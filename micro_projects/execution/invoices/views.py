@@ -12,8 +12,8 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.invoices import actions
 from micro_projects.execution.invoices.forms import CompleteInvoice, CorrectInvoice
 from micro_projects.execution.invoices.rules import InvoiceDetails
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import handle_project_form
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.form_handling import handle_project_form
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -23,8 +23,8 @@ from micro_projects.web.context import get_actor
 @allow("project.complete_invoice")
 def complete_invoice(code: str, number: int) -> Any:
     """Show and handle the form for entering a paper invoice's date and tax."""
-    project, form = projects.project(code), CompleteInvoice()
-    request = projects.payment(project.id, number)
+    project, form = project_queries.project(code), CompleteInvoice()
+    request = project_queries.payment(project.id, number)
     return handle_project_form(
         project,
         "project.complete_invoice",
@@ -45,8 +45,8 @@ def complete_invoice(code: str, number: int) -> Any:
 @allow("project.complete_invoice")
 def correct_invoice(code: str, number: int) -> Any:
     """Show and handle the form for correcting a manually entered invoice date or tax."""
-    project, form = projects.project(code), CorrectInvoice()
-    request = projects.payment(project.id, number)
+    project, form = project_queries.project(code), CorrectInvoice()
+    request = project_queries.payment(project.id, number)
 
     def apply_correction(at: datetime) -> None:
         """Correct the invoice's date and tax with the submitted values."""

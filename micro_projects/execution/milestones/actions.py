@@ -5,29 +5,29 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contractors.suspension_actions import suspend
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.suspension_actions import suspend
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.kinds.actions import record_lines
-from micro_projects.execution.kinds.rules import DeliveredItem
-from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
-from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.milestones import evidence_actions
+from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.milestones.models import Evidence, Milestone, MilestoneCheck
 from micro_projects.execution.milestones.report import MonthProgress, report
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
+from micro_projects.execution.services_and_goods.actions import record_lines
+from micro_projects.execution.services_and_goods.rules import DeliveredItem
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -61,14 +61,14 @@ def deliver(
     evidence = Evidence(milestone_id=milestone.id, by_id=by.id, at=now, text=text)
     db.session.add(evidence)
     db.session.flush()
-    milestone_evidence_actions.hand_in(evidence)
-    waiting.complete_task(project, "deliver", now, milestone.id)
+    evidence_actions.hand_in(evidence)
+    task_actions.complete_task(project, "deliver", now, milestone.id)
     if project.paperwork != "works":
         record_lines(project, contract, evidence, lines, now)
     if project.purchase:  # inspected together with the acceptance checklist
         return evidence
-    due = places.due_after(now, get_ruleset(project).inspect_days)
-    waiting.open_task(
+    due = place_queries.due_after(now, get_ruleset(project).inspect_days)
+    task_actions.open_task(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
     )
     message = build_message(DELIVERED, title=project.title, milestone=milestone.title, at=due)
@@ -97,15 +97,17 @@ def inspect(
     require(by.id != milestone.delivered_by, refusals.OWN_WORK)
     MILESTONE.target(milestone.state, "inspect")
     require(passed or text.strip(), refusals.REASON_NEEDED)
-    waiting.complete_task(project, "inspect", now, milestone.id)
+    task_actions.complete_task(project, "inspect", now, milestone.id)
     if not passed:
         _record_check(by, milestone, "inspection", False, text, file_id, now)
         _return_for_rework(by, project, milestone, text, untrue, now)
         return
     mark_inspected(by, project, milestone, text, file_id, now)
-    due = places.due_after(now, get_ruleset(project).verify_days)
-    waiting.open_task(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
-    workers = [holder.person_id for holder in people.holders(project.path, now, ("worker",))]
+    due = place_queries.due_after(now, get_ruleset(project).verify_days)
+    task_actions.open_task(
+        project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title
+    )
+    workers = [holder.person_id for holder in people_queries.holders(project.path, now, ("worker",))]
     message = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
     inbox.send_notification(workers, message, url(project), now)
 
@@ -140,7 +142,7 @@ def verify(
     parties.require_no_conflict_of_interest(by, project)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
-    waiting.complete_task(project, "verify", now, milestone.id)
+    task_actions.complete_task(project, "verify", now, milestone.id)
     if not passed:
         _record_check(by, milestone, "verification", False, text, None, now)
         _return_for_rework(by, project, milestone, text, untrue, now)
@@ -163,7 +165,7 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
         "milestone": milestone.number,
         "percent": percent,
         "weight": milestone.weight,
-        **evidence_queries.fingerprints(milestone.id),
+        **milestone_queries.fingerprints(milestone.id),
     }
     disclose(project, "milestone", message, now, facts)
 
@@ -204,14 +206,14 @@ def _return_for_rework(
     If `untrue` (the evidence was false), the contractor is also put up for suspension from quoting.
     """
     apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
-    waiting.open_task(
+    task_actions.open_task(
         project,
         "deliver",
         "contractor",
         now,
         due=None
         if project.state == "suspended"
-        else waiting.get_report_deadline(project, milestone.due_on, "deliver"),
+        else task_actions.get_report_deadline(project, milestone.due_on, "deliver"),
         ref_id=milestone.id,
         title=milestone.title,
     )
@@ -235,7 +237,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     contract = queries.contract(project.id)
     if contract is None or project.state not in rules.REPORTED or queries.stood_accepted(project.id, end):
         return
-    balances = ledger.balances(project.id)
+    balances = funds_queries.balances(project.id)
     paid = balances.get("paid", ZERO) + balances.get("retention", ZERO)
     month = MonthProgress(
         project=project,

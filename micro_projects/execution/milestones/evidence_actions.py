@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import StoredUpload
-from micro_projects.community.journal import actions as journal
-from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.execution.milestones import queries
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
 from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Project
@@ -38,7 +38,7 @@ def add(
     The photo's GPS position from `told` is stored only if `show_spot` is set.
     """
     _require_can_edit_evidence(by, project, milestone)
-    file_count = len(evidence_queries.draft_files(milestone.id))
+    file_count = len(queries.draft_files(milestone.id))
     require(file_count < MOST, refusals.ENOUGH_FILES, most=MOST)
     file = file_actions.attach_file(
         by, prepared, project.ref, project.place_id, project.path, alt, now, public=False
@@ -61,11 +61,11 @@ def add(
 def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now: datetime) -> None:
     """Remove a file from a milestone's draft evidence. Raises `Refused` (404) if it is not in the draft."""
     _require_can_edit_evidence(by, project, milestone)
-    rows = {file.token: row for row, file in evidence_queries.draft_files(milestone.id)}
+    rows = {file.token: row for row, file in queries.draft_files(milestone.id)}
     row = require_found(rows.get(token), refusals.NO_SUCH_PART)
     row.withdrawn_at = now
     db.session.flush()
-    journal.write_audit_entry(by, "project.withdraw_file", project.ref, now, file=row.file_id)
+    audit_trail.write_audit_entry(by, "project.withdraw_file", project.ref, now, file=row.file_id)
 
 
 def _require_can_edit_evidence(by: Actor, project: Project, milestone: Milestone) -> None:
@@ -81,7 +81,7 @@ def _require_can_edit_evidence(by: Actor, project: Project, milestone: Milestone
 def hand_in(evidence: Evidence) -> list[File]:
     """Attach the milestone's draft files to the submitted evidence, make them public and return them."""
     submitted = []
-    for row, file in evidence_queries.draft_files(evidence.milestone_id):
+    for row, file in queries.draft_files(evidence.milestone_id):
         row.evidence_id, file.public = evidence.id, True
         submitted.append(file)
     db.session.flush()

@@ -9,13 +9,12 @@ from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.kinds.forms import DeliverLines
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
-from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.execution.milestones import actions, evidence_actions
+from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.answering import handle_project_form, require_project_permission
+from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Deliver, EvidenceForm
+from micro_projects.execution.services_and_goods.forms import DeliverLines
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -33,12 +32,12 @@ def deliver(code: str, number: int) -> Any:
     require_project_permission(project, "project.deliver")
     form = Deliver() if project.paperwork == "works" else DeliverLines(project.paperwork)
     milestone = queries.milestone(project.id, number)
-    attached = evidence_queries.draft_files(milestone.id)
+    attached = milestone_queries.draft_files(milestone.id)
     return handle_project_form(
         project,
         "project.deliver",
         form,
-        lambda at: milestone_actions.deliver(
+        lambda at: actions.deliver(
             get_actor(),
             project,
             milestone,
@@ -51,7 +50,7 @@ def deliver(code: str, number: int) -> Any:
         template="execution/milestones/deliver.html",
         milestone=milestone,
         attached=attached,
-        used=evidence_queries.used_before(attached),
+        used=milestone_queries.used_before(attached),
         adding=EvidenceForm(formdata=None),
         back=url_for("projects.milestone", code=code, number=number),
     )
@@ -80,7 +79,7 @@ def add_file(code: str, number: int) -> Any:
         """Attach the uploaded file to the milestone's evidence."""
         assert form.file.prepared is not None  # The field is required.
         details = (form.alt.data or "", form.file.told, form.spot.data)
-        milestone_evidence_actions.add(get_actor(), project, milestone, form.file.prepared, *details, at)
+        evidence_actions.add(get_actor(), project, milestone, form.file.prepared, *details, at)
 
     return handle_form(
         form,
@@ -99,5 +98,5 @@ def withdraw_file(code: str, number: int, token: str) -> Any:
     project = queries.project(code)
     milestone = queries.milestone(project.id, number)
     with begin_write() as at:
-        milestone_evidence_actions.withdraw(get_actor(), project, milestone, token, at)
+        evidence_actions.withdraw(get_actor(), project, milestone, token, at)
     return redirect(url_for("projects.deliver", code=code, number=number), 303)

@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck

@@ -13,7 +13,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project import rules
-from micro_projects.execution.project.disclosing import to_date_argument
+from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_

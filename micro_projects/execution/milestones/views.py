@@ -14,13 +14,12 @@ from micro_projects.community.places.map_drawing import Dot
 from micro_projects.execution import pages
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones import plan as milestone_plan
-from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.execution.milestones import actions, timeline
+from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.milestones.queries import AttachedFile
 from micro_projects.execution.project import page_queries, queries, refusals, rules
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.answering import (
+from micro_projects.execution.project.form_handling import (
     attach_project_file,
     handle_project_form,
     with_optimistic_lock,
@@ -47,9 +46,7 @@ def plan(code: str) -> Any:
         "execution/milestones/plan.html",
         whole=page,
         project=project,
-        plan=milestone_plan.plan(contract, milestones, page.pause.at if page.pause else at)
-        if contract
-        else None,
+        plan=timeline.plan(contract, milestones, page.pause.at if page.pause else at) if contract else None,
         done=rules.progress([(item.weight, item.state) for item in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
@@ -71,9 +68,9 @@ def milestone(code: str, number: int) -> Any:
     With the `photo` query argument, show it under the contract in which that photo first appeared.
     """
     page, photo = page_queries.load_project_page(code), request.args.get("photo")
-    milestone_row = evidence_queries.first_with(page.project.id, number, photo) if photo else None
+    milestone_row = milestone_queries.first_with(page.project.id, number, photo) if photo else None
     milestone_row = milestone_row or queries.milestone_of(page.contract.id if page.contract else 0, number)
-    history = evidence_queries.history(milestone_row.id)
+    history = milestone_queries.history(milestone_row.id)
     attached = [file for row in history for file in row.files]
     return render_template(
         "execution/milestones/milestone.html",
@@ -81,7 +78,7 @@ def milestone(code: str, number: int) -> Any:
         project=page.project,
         milestone=milestone_row,
         shown=history,
-        used=evidence_queries.used_before(attached),
+        used=milestone_queries.used_before(attached),
         taken_on_map=_build_photo_map(page.project, attached),
         states=MILESTONE_STATES,
     )
@@ -123,22 +120,20 @@ def _handle_check_form(code: str, number: int, step: str) -> Any:
     """Show or process the form for checking a milestone; `step` is "inspect" or "verify"."""
     project, form = queries.project(code), Inspect() if step == "inspect" else Check()
     milestone_row = queries.milestone(project.id, number)
-    record_version(evidence_queries.count_submissions(milestone_row.id))
-    history = evidence_queries.history(milestone_row.id)
+    record_version(milestone_queries.count_submissions(milestone_row.id))
+    history = milestone_queries.history(milestone_row.id)
 
     def record_check(at: Any) -> None:
         """Record the milestone's inspection or verification, unless evidence was submitted after the page was
         loaded.
         """
-        require_unchanged(evidence_queries.count_submissions(milestone_row.id))
+        require_unchanged(milestone_queries.count_submissions(milestone_row.id))
         arguments = (form.passed.data == "yes", form.text.data or "", at)
         if step == "verify":
-            milestone_actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
+            actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
             return
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-        milestone_actions.inspect(
-            get_actor(), project, milestone_row, *arguments, photo, untrue=form.untrue.data
-        )
+        actions.inspect(get_actor(), project, milestone_row, *arguments, photo, untrue=form.untrue.data)
 
     title = _("查验节点“%(title)s”") if step == "inspect" else _("核实节点“%(title)s”")
     return handle_project_form(
@@ -151,7 +146,7 @@ def _handle_check_form(code: str, number: int, step: str) -> Any:
         files=step == "inspect",
         milestone=milestone_row,
         shown=history,
-        used=evidence_queries.used_before(file for row in history for file in row.files),
+        used=milestone_queries.used_before(file for row in history for file in row.files),
         back=url_for("projects.milestone", code=code, number=number),
     )
 

@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import actions as accounts
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.execution.budget import actions as budget
+from micro_projects.execution.budget_codes import actions as budget_code_actions
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import project_actions as funds
+from micro_projects.execution.funds import project_actions
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.invoices import actions as invoices
+from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.payments.invoicing import invoice_of
+from micro_projects.execution.payments.invoice_numbers import invoice_of
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement import tie_queries
-from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
+from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import Project
@@ -110,7 +110,7 @@ def request_payment(
     db.session.add(request)
     db.session.flush()
     if details is not None and not invoice_data.used_before:
-        invoices.store(request, contractor, details, now)
+        invoice_actions.store(request, contractor, details, now)
     forward_request(by, project, request, now)
     return request
 
@@ -135,23 +135,23 @@ def _resolve_request_contract(
 def forward_request(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Audit a new payment request, close the tasks that awaited it and open the verification task."""
     details = (request.number, request.amount.fen, request.kind)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.request_payment", project.ref, now, number=details[0], fen=details[1], kind=details[2]
     )
     if request.mending_id is not None:
-        waiting.complete_task(project, "mend", now, request.mending_id)
+        task_actions.complete_task(project, "mend", now, request.mending_id)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_contract_over(project, contract) and not payment_conditions.unrequested_amount(
         project, contract, now
     ):
         settlement_actions.close_claim_tasks(project, contract, now)
     for reversed_id in payment_queries.reversed_before(request):
-        waiting.complete_task(project, "request_again", now, reversed_id)
+        task_actions.complete_task(project, "request_again", now, reversed_id)
     if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
         return
-    due = places.due_after(now, get_ruleset(project).verify_days)
+    due = place_queries.due_after(now, get_ruleset(project).verify_days)
     title, holder = str(request.number), "officer" if project.purchase else "worker"
-    waiting.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
+    task_actions.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
@@ -163,7 +163,7 @@ def _compute_payment_deadline(project: Project, milestone: Milestone | None, now
     ruleset = get_ruleset(project)
     since = milestone.delivered_at if milestone and milestone.delivered_at else now
     due = since + timedelta(days=ruleset.pay_days)
-    return due if due > now else places.due_after(now, 2 * ruleset.verify_days)
+    return due if due > now else place_queries.due_after(now, 2 * ruleset.verify_days)
 
 
 def get_verifying_roles(project: Project) -> frozenset[str]:
@@ -181,15 +181,17 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
     require_apart_from_payee(by, project, request, now)
-    accounts.require_independent_signer(by, now)
+    people_actions.require_independent_signer(by, now)
     PAYMENT.target(request.state, "verify")
     request.verified_by, request.verified_at = by.id, now
     apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
-    waiting.complete_task(project, "verify_payment", now, request.id)
-    due = max(request.due_at, places.due_after(now, get_ruleset(project).verify_days))
+    task_actions.complete_task(project, "verify_payment", now, request.id)
+    due = max(request.due_at, place_queries.due_after(now, get_ruleset(project).verify_days))
     title = str(request.number)
     if not project.purchase or claims.is_over(project):  # otherwise part of the task to settle
-        waiting.open_task(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
+        task_actions.open_task(
+            project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title
+        )
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
@@ -199,7 +201,7 @@ def require_apart_from_payee(by: Actor, project: Project, request: PaymentReques
     The project-level check misses both: a repairing company never bid, and a replaced one no longer counts.
     """
     if request.mending_id is not None:
-        require(by.id not in tie_queries.barred_from(project, request, now), refusals.TIED_TO_MENDER)
+        require(by.id not in conflict_queries.barred_from(project, request, now), refusals.TIED_TO_MENDER)
     elif db.session.get_one(Contract, request.contract_id).ended_at:
         require(by.id not in payment_queries.tied_to_payee(request.id), refusals.HAS_INTEREST)
 
@@ -215,15 +217,15 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
-    accounts.require_independent_signer(by, now)
+    people_actions.require_independent_signer(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)
     if project.purchase and project.state == "settling":
         notice_actions.require_gate(project.ref, "E3", now)
-    budget.store_inherited_codes(by, project, request, now)
+    budget_code_actions.store_inherited_codes(by, project, request, now)
     request.released_by, request.released_at = by.id, now
     apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
-    waiting.complete_task(project, "release_payment", now, request.id)
+    task_actions.complete_task(project, "release_payment", now, request.id)
     params = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}
     message = (
         build_message(PAYMENT_RELEASED_NET, **params, withheld=request.withheld)
@@ -237,7 +239,7 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
 
 def _post_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Post a released payment to the ledger and publish it with who verified and released it."""
-    names = people.names([request.verified_by or 0, by.id])
+    names = people_queries.names([request.verified_by or 0, by.id])
     handlers = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
     facts = {
         "hands": parties.pseudonymize_actors(project, handlers),
@@ -258,14 +260,18 @@ def _post_payment(by: Actor, project: Project, request: PaymentRequest, now: dat
     }
     if request.kind in KEPT:
         message = build_message(RETENTION if request.kind == "retention" else MENDED, **params)
-        funds.release_retention(by, project.subject, request.amount, request.id, message, facts, now)
+        project_actions.release_retention(
+            by, project.subject, request.amount, request.id, message, facts, now
+        )
         return
     message = (
         build_message(PAID, **params, withheld=request.withheld)
         if request.withheld
         else build_message(PAID_WHOLE, **params)
     )
-    funds.pay(by, project.subject, request.amount, request.withheld, request.id, message, facts, now)
+    project_actions.pay(
+        by, project.subject, request.amount, request.withheld, request.id, message, facts, now
+    )
 
 
 def return_payment(by: Actor, project: Project, request: PaymentRequest, reason: str, now: datetime) -> None:
@@ -279,14 +285,14 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     require(reason.strip(), refusals.REASON_NEEDED)
     request.returned_reason = reason
     apply_transition(request, PAYMENT, "return", by=by, at=now, project=project.id)
-    waiting.complete_task(project, "verify_payment", now, request.id)
-    waiting.complete_task(project, "release_payment", now, request.id)
+    task_actions.complete_task(project, "verify_payment", now, request.id)
+    task_actions.complete_task(project, "release_payment", now, request.id)
     message = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
     inbox.send_notification([parties.payee(request)], message, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_contract_over(project, contract) and request.kind not in KEPT:
         settlement_actions.open_claim_task(project, contract, claims.claim(project, contract, now), now)
     elif project.purchase:
-        due = places.due_after(now, get_ruleset(project).answer_days)
-        waiting.open_task(project, "claim_receipts", "contractor", now, due=due)
+        due = place_queries.due_after(now, get_ruleset(project).answer_days)
+        task_actions.open_task(project, "claim_receipts", "contractor", now, due=due)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import project_actions as funds
+from micro_projects.execution.funds import project_actions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
-from micro_projects.execution.project import award_queries, queries, refusals, rules, waiting
+from micro_projects.execution.payments.models import AdvanceOwed
+from micro_projects.execution.procurement.conflict_queries import is_tied, require_untied
+from micro_projects.execution.project import award_queries, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_PAY_BACK_REPLACED, url
@@ -62,7 +62,7 @@ def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Mo
         owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
     if not still_owed:
-        waiting.complete_task(project, "reclaim", now, contract.id if contract.ended_at else 0)
+        task_actions.complete_task(project, "reclaim", now, contract.id if contract.ended_at else 0)
     return still_owed
 
 
@@ -88,7 +88,7 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
             recorded_by=None,
         )
     )
-    waiting.open_task(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
+    task_actions.open_task(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
     message = build_message(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
     inbox.send_notification(
         [award_queries.get_representative_id(contract.contractor_id)], message, url(project), now
@@ -105,8 +105,8 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     amount = unearned(contract)
     owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
-    journal.write_audit_entry(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
-    waiting.complete_task(project, "reclaim", now, owed.contract_id)
+    audit_trail.write_audit_entry(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
+    task_actions.complete_task(project, "reclaim", now, owed.contract_id)
     # Contract numbers are entered by hand and may repeat.
     numbered_contracts = enumerate(queries.contracts(project.id), 1)
     position, number = next(
@@ -115,7 +115,7 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     message = build_message(
         CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount
     )
-    funds.reclaim(by, project.subject, amount, message, now, {"contract": position})
+    project_actions.reclaim(by, project.subject, amount, message, now, {"contract": position})
 
 
 def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
@@ -141,7 +141,7 @@ def owe_again(contract_id: int, now: datetime) -> None:
     """Reinstate an advance as owed, with its original deadline, after its repayment entry was reversed."""
     contract = db.session.get_one(Contract, contract_id)
     project = queries.by_id(contract.project_id)
-    waiting.reopen_task(
+    task_actions.reopen_task(
         project, "reclaim", _get_repayment_time(contract), contract.id if contract.ended_at else 0
     )
     if contract.ended_at:
@@ -150,7 +150,7 @@ def owe_again(contract_id: int, now: datetime) -> None:
     else:
         require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
     db.session.flush()
-    waiting.request_substitute(project, "reclaim", "contractor", now, contract.id)
+    task_actions.request_substitute(project, "reclaim", "contractor", now, contract.id)
     message = build_message(OWED_STILL, title=project.title, amount=unearned(contract))
     inbox.send_notification(
         [award_queries.get_representative_id(contract.contractor_id)], message, url(project), now

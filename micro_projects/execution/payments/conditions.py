@@ -9,10 +9,9 @@ from typing import NoReturn
 from flask_babel import gettext as _
 
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.ending import retention_queries
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.invoices import queries as invoices
+from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.execution.invoices.rules import check_buyer
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import queries as payment_queries
@@ -25,6 +24,7 @@ from micro_projects.execution.purchases.rules import check_notice_cleared, check
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -45,11 +45,11 @@ def to_request(
 ) -> list[Condition]:
     """Return the conditions, met or not, for making a new payment request."""
     if mending is not None:
-        left = retention_queries.repair_statuses(project.id, now)[mending.id].to_ask
+        left = warranty_queries.repair_statuses(project.id, now)[mending.id].to_ask
         return [payment_rules.within_plan(amount, left), _check_retention_cover(contract.id, amount)]
     if kind == "retention":
         return _check_retention_release(
-            project, amount, retention_queries.retention_requestable(contract, now), now
+            project, amount, warranty_queries.retention_requestable(contract, now), now
         )
     funds_condition = payment_rules.money_there(amount, _get_available_funds(project, contract, now))
     penalty_conditions = _check_penalty_cover(
@@ -74,7 +74,7 @@ def to_release(
     request: PaymentRequest,
     by: Actor | None,
     now: datetime,
-    buyer: invoices.Buyer | None = None,
+    buyer: invoice_queries.Buyer | None = None,
 ) -> list[Condition]:
     """Return the conditions, met or not, for releasing a payment request.
 
@@ -89,7 +89,7 @@ def to_release(
         conditions.append(payment_rules.work_verified(milestone.title, milestone.state))
     if request.kind == "retention":
         contract = db.session.get_one(Contract, request.contract_id)
-        left = retention_queries.retention_requestable(contract, now, request.id)
+        left = warranty_queries.retention_requestable(contract, now, request.id)
         conditions += _check_retention_release(project, request.amount, left, now)
     elif request.kind == "mending":
         conditions.append(_check_retention_cover(request.contract_id, request.amount))
@@ -100,9 +100,9 @@ def to_release(
         plan = settlement_queries.plan(contract.id)
         conditions += _check_penalty_cover(project, contract, request.amount, now, plan.whole - plan.released)
     if buyer is None:
-        buyer = invoices.read_buyer(invoices.of_request(request))
+        buyer = invoice_queries.read_buyer(invoice_queries.of_request(request))
     if buyer.name:
-        conditions.append(check_buyer(buyer.name, invoices.find_paying_bodies(project.path)))
+        conditions.append(check_buyer(buyer.name, invoice_queries.find_paying_bodies(project.path)))
     assert project.cycle_id is not None
     freeze_documents = [
         freeze.document for freeze in freeze_queries.list_in_force(project.id, project.cycle_id)
@@ -116,7 +116,7 @@ def to_release(
 
 def _get_available_funds(project: Project, contract: Contract, now: datetime) -> Money:
     """Return the money available to pay under a contract; after the project ends, at most this contract's claim."""
-    contracted = ledger.balance(project.id, "contracted")
+    contracted = funds_queries.balance(project.id, "contracted")
     return min(contracted, claims.claim(project, contract, now)) if claims.is_over(project) else contracted
 
 
@@ -143,7 +143,7 @@ def _check_retention_cover(contract_id: int, amount: Money) -> Condition:
 
 def _check_retention_release(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:
     """Return the conditions for releasing retention: enough left, warranty over, no open defects or findings."""
-    defect_titles = [open_defect.defect.title for open_defect in retention_queries.defects(project, 0)]
+    defect_titles = [open_defect.defect.title for open_defect in warranty_queries.defects(project, 0)]
     return [
         payment_rules.retention_kept(amount, left),
         payment_rules.retention_over(project.retention_until, now.astimezone(ZONE).date()),

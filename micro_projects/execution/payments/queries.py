@@ -6,23 +6,22 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, or_, select, text
+from sqlalchemy import BigInteger, ColumnElement, Select, func, or_, select, text, type_coerce
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import built_once
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.ending import retention_queries
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
-from micro_projects.execution.payments.not_owed import not_owed
+from micro_projects.execution.payments.mistaken_payments import not_owed
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest, Reversal
 from micro_projects.execution.procurement.models import BidderTie, Procurement
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
@@ -191,7 +190,7 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
     has_open_claim, is_repairer = db.session.execute(query).one()
     if has_open_claim or not is_repairer:
         return bool(has_open_claim)
-    statuses = retention_queries.repair_statuses(project.id, now or midnight(today, ZONE))
+    statuses = warranty_queries.repair_statuses(project.id, now or midnight(today, ZONE))
     return any(statuses[repair_id].to_ask for repair_id in db.session.scalars(repair_ids))
 
 
@@ -247,3 +246,20 @@ def _select_payee_conflicts(column: Any) -> Select[Any]:
         .where(PaymentRequest.mending_id.is_(None), Contract.ended_at.is_not(None))
         .where(BidderTie.contractor_id == Contract.contractor_id, BidderTie.person_id.is_not(None))
     )
+
+
+def unearned_fen() -> ColumnElement[int]:
+    """Return a SQL expression for a `Contract`'s paid advance less the part that verified work has earned, in fen;
+    it may be negative.
+    """
+    request = get_alias(PaymentRequest, "advanced")
+    paid = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
+        request.contract_id == Contract.id, request.kind == "advance", request.state == "released"
+    )
+    done_percent = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
+        Milestone.contract_id == Contract.id, Milestone.state == "verified"
+    )
+    earned = (
+        type_coerce(Contract.advance, BigInteger) * done_percent.correlate(Contract).scalar_subquery() // 100
+    )
+    return paid.correlate(Contract).scalar_subquery() - earned

@@ -6,15 +6,14 @@ from collections.abc import Sequence
 
 from sqlalchemy import Row, Select, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.advance_actions import unearned
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.payments.recovery_models import Recovery
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.payments.models import PaymentRequest, Recovery
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 
@@ -53,7 +52,7 @@ def compute_recoverable(contract: Contract) -> Money:
         PaymentRequest.mending_id.is_(None),
     )
     paid = Money.sum(request.amount - request.withheld for request in db.session.scalars(released))
-    if contract.id == projects.contracts(contract.project_id)[0].id:
+    if contract.id == project_queries.contracts(contract.project_id)[0].id:
         before_import = (
             select(Posting.amount)
             .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)

@@ -9,32 +9,28 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import actions as accounts
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.execution.bank.orders import attempt_queries
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.execution.bank.orders import double_payment_queries
 from micro_projects.execution.bank.rules import SHOWN_WITHIN, payment_code
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.ending import retention_queries
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.payments import advance_actions, recovery_queries
-from micro_projects.execution.payments import conditions as payment_conditions
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.payments import advance_actions, conditions, recovery_queries, rules
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.actions import require_apart_from_payee
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest, Reversal
 from micro_projects.execution.project import (
     notifications,
     overdue_actions,
     parties,
     queries,
     refusals,
-    waiting,
+    task_actions,
 )
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import KEPT, PAYMENT
@@ -47,6 +43,7 @@ from micro_projects.execution.project.notifications import (
 )
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement.actions import open_claim_task
+from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -103,16 +100,20 @@ def propose_reversal(
     )
     db.session.add(reversal)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.propose_reversal", project.ref, now, number=request.number, cause=cause
     )
-    due = places.due_after(now, get_ruleset(project).verify_days)
+    due = place_queries.due_after(now, get_ruleset(project).verify_days)
     title = str(request.number)
-    waiting.open_task(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
+    task_actions.open_task(
+        project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title
+    )
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
-    offices = {holder.person_id for holder in people.holders(project.path, now, ("finance", "officer"))}
+    offices = {
+        holder.person_id for holder in people_queries.holders(project.path, now, ("finance", "officer"))
+    }
     message = build_message(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
-    confirmers = offices - waiting.get_recused_ids(project, "confirm_reversal", request.id, now)
+    confirmers = offices - task_actions.get_recused_ids(project, "confirm_reversal", request.id, now)
     inbox.send_notification(confirmers, message, url(project), now)
     return reversal
 
@@ -123,17 +124,17 @@ def _require_reversible(project: Project, request: PaymentRequest, cause: str, n
     Such steps are a new payment order, its retention being paid out or reserved, and a repayment or recovery.
     """
     codes = {request.id: payment_code(project.code, request.number)}
-    resent = attempt_queries.not_to_reverse(project.path, codes)
+    resent = double_payment_queries.not_to_reverse(project.path, codes)
     require(not resent, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
     retention = payment_queries.retention_balance(request.contract_id)
     is_gone = request.withheld > retention
-    is_confirmed = is_gone and attempt_queries.confirmed([request.id])
+    is_confirmed = is_gone and double_payment_queries.confirmed([request.id])
     refusal = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
     require(not is_gone, refusal, withheld=request.withheld)
     # Otherwise the retention is withheld again from the next payment.
     is_permanent = cause == "mistake" and claims.is_over(project)
     if request.withheld and is_permanent and not db.session.get_one(Contract, request.contract_id).ended_at:
-        unreserved = retention - retention_queries.retention_reserved(project.id, now)
+        unreserved = retention - warranty_queries.retention_reserved(project.id, now)
         require(request.withheld <= unreserved, refusals.RETENTION_PROMISED, withheld=request.withheld)
     repaid = _get_repaid_advance(project, request) if request.kind == "advance" else None
     require(not repaid, refusals.ADVANCE_RECLAIMED, reclaim=repaid)
@@ -159,7 +160,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     sources.
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    accounts.require_independent_signer(by, now)
+    people_actions.require_independent_signer(by, now)
     reversal = _require_decidable_reversal(by, project, request, now)
     _require_reversible(project, request, reversal.cause, now)
     contract, from_retention = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
@@ -167,14 +168,14 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     owed_before = claims.owed(contract)
     reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
     apply_transition(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
-    waiting.complete_task(project, "confirm_reversal", now, request.id)
-    contract_over = not from_retention and payment_conditions.is_contract_over(project, contract)
+    task_actions.complete_task(project, "confirm_reversal", now, request.id)
+    contract_over = not from_retention and conditions.is_contract_over(project, contract)
     spare = request.amount - (claims.owed(contract) - owed_before) if contract_over else ZERO
     message, facts = (
         _build_reversal_message(project, request, reversal.cause, spare),
         _build_log_facts(project, request, reversal),
     )
-    funds.reverse(
+    project_actions.reverse(
         by,
         project.subject,
         request.amount,
@@ -190,11 +191,11 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     elif reversal.cause == "bank" and spare < request.amount:
         _prompt_new_request(project, request, now)
     elif contract_over and spare < request.amount and claims.is_over(project):
-        left = payment_conditions.unrequested_amount(project, contract, now)
+        left = conditions.unrequested_amount(project, contract, now)
         open_claim_task(project, contract, left, now, notifications.TO_ASK_LEFT)
     if spare:
         message = build_message(TO_SOURCES, code=project.code, title=project.title, amount=spare)
-        funds.give_back(by, project.subject, spare, message, now)
+        project_actions.give_back(by, project.subject, spare, message, now)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
@@ -223,7 +224,7 @@ def _reduce_advance_owed(
     params: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
         message = build_message(notifications.OWES_LESS, **params, owed=owed)
-    elif left := payment_conditions.unrequested_amount(project, contract, now):
+    elif left := conditions.unrequested_amount(project, contract, now):
         open_claim_task(project, contract, left, now)
         message = build_message(notifications.OWES_NOTHING_MAY_ASK, **params, left=left)
     else:
@@ -245,8 +246,8 @@ def decline_reversal(
         reason,
     )
     db.session.flush()
-    journal.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
-    waiting.complete_task(project, "confirm_reversal", now, request.id)
+    audit_trail.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
+    task_actions.complete_task(project, "confirm_reversal", now, request.id)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
     message = build_message(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
     inbox.send_notification([reversal.proposed_by], message, f"{url(project)}/payments/{request.number}", now)
@@ -275,7 +276,7 @@ def _prompt_new_request(project: Project, request: PaymentRequest, now: datetime
     ):  # Repair orders have their own deadline (`retention_queries.repair_statuses`).
         due = now + timedelta(days=get_ruleset(project).pay_days)
         title = str(request.number)
-        waiting.open_task(
+        task_actions.open_task(
             project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title
         )
     net_amount = request.amount - request.withheld
@@ -285,7 +286,7 @@ def _prompt_new_request(project: Project, request: PaymentRequest, now: datetime
 
 def _build_log_facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:
     """Return the public log facts for a reversed payment: cause, invoice and the people involved."""
-    names = people.names([reversal.proposed_by, reversal.decided_by or 0])
+    names = people_queries.names([reversal.proposed_by, reversal.decided_by or 0])
     handlers = {
         "confirmed": reversal.decided_by,
         "proposed": reversal.proposed_by,
@@ -295,7 +296,7 @@ def _build_log_facts(project: Project, request: PaymentRequest, reversal: Revers
         "cause": reversal.cause,
         "confirmed_by": mark_person_name(names.get(reversal.decided_by or 0, "")),
         "hands": parties.pseudonymize_actors(project, handlers),
-        **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
+        **rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "number": request.number,
         "proposed_by": mark_person_name(names.get(reversal.proposed_by, "")),
         "reason": mark_user_text(reversal.reason),

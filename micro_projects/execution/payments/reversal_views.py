@@ -10,10 +10,10 @@ from wtforms import SelectChoice
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
+from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.payments.rules import causes
 from micro_projects.execution.project import queries, refusals
-from micro_projects.execution.project.answering import handle_project_form, with_optimistic_lock
+from micro_projects.execution.project.form_handling import handle_project_form, with_optimistic_lock
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
@@ -33,7 +33,7 @@ def reverse(code: str, number: int) -> Any:
         project,
         "project.propose_reversal",
         form,
-        lambda at: payment_reversal_actions.propose_reversal(
+        lambda at: reversal_actions.propose_reversal(
             get_actor(), project, payment, form.cause.data, form.reason.data or "", at
         ),
         title=_("冲回第%(n)d号付款", n=number),
@@ -57,7 +57,7 @@ def confirm_reversal(code: str, number: int) -> Any:
         with_optimistic_lock(
             reversal,
             lambda: payment_queries.reversal(payment.id),
-            lambda at: payment_reversal_actions.confirm_reversal(get_actor(), project, payment, at),
+            lambda at: reversal_actions.confirm_reversal(get_actor(), project, payment, at),
         ),
         title=_("确认第%(n)d号付款已经冲回", n=number),
         template="execution/payments/reversal.html",
@@ -81,7 +81,7 @@ def decline_reversal(code: str, number: int) -> Any:
         with_optimistic_lock(
             payment_queries.reversal(payment.id),
             lambda: payment_queries.reversal(payment.id),
-            lambda at: payment_reversal_actions.decline_reversal(
+            lambda at: reversal_actions.decline_reversal(
                 get_actor(), project, payment, form.reason.data or "", at
             ),
         ),

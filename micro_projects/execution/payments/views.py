@@ -10,14 +10,13 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.rules import READERS
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.budget import queries as budget
+from micro_projects.execution.budget_codes import queries as budget_code_queries
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.ending import retention_queries
-from micro_projects.execution.invoices import queries as invoices
+from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.execution.invoices.rules import check_buyer
-from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments import actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
@@ -29,13 +28,14 @@ from micro_projects.execution.project import (
     queries,
     refusals,
     rules,
-    waiting,
+    task_actions,
 )
-from micro_projects.execution.project.answering import attach_project_file, handle_project_form
+from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
@@ -76,8 +76,8 @@ def payment(code: str, number: int) -> Any:
     line = page_queries.payment(project_page.project.id, number)
     can_classify = may(by, "project.classify", project_page.project.place_id, project_page.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
-    invoice = invoices.of_request(line.request) if by else None
-    buyer = invoices.read_buyer(invoice) if invoice else None
+    invoice = invoice_queries.of_request(line.request) if by else None
+    buyer = invoice_queries.read_buyer(invoice) if invoice else None
     return render_template(
         "execution/payments/payment.html",
         whole=project_page,
@@ -90,17 +90,17 @@ def payment(code: str, number: int) -> Any:
         known=invoice,
         buyer=buyer,
         may_open=by is not None and _can_open_invoice(project_page, line.request, by),
-        codes=budget.of_payment(project_page.project, line.request) if can_classify else None,
+        codes=budget_code_queries.of_payment(project_page.project, line.request) if can_classify else None,
         reversal=reversal,
         stands_aside=lambda: (
             "admin" in get_actor().roles
             or get_actor().id
-            in waiting.get_recused_ids(project_page.project, "confirm_reversal", line.request.id, now())
+            in task_actions.get_recused_ids(project_page.project, "confirm_reversal", line.request.id, now())
         ),
         may=lambda name: may(by, name, project_page.project.place_id, project_page.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,
-        parts=project_hooks.render_payment_sections.emit(project_page.project, line.request, by),
+        parts=execution_hookspecs.render_payment_sections.emit(project_page.project, line.request, by),
         causes=payment_rules.causes(line.request.kind),
     )
 
@@ -134,7 +134,7 @@ def _get_button_flags(
     step = {"requested": "verify", "verified": "release"}.get(request.state)
     if by is None or step is None or not has_permission("return"):
         return {}
-    verifiers = payment_actions.get_verifying_roles(project)
+    verifiers = actions.get_verifying_roles(project)
     is_staff = by.holds(verifiers | {"finance"}, project.path)
     if not is_staff and by.id not in parties.supervisors(project):
         return {}
@@ -148,14 +148,14 @@ def _get_button_flags(
     try:
         require(not project_page.stands_aside, refusals.HAS_INTEREST)
         require(step != "verify" or by.id != request.requested_by, refusals.OWN_WORK)
-        payment_actions.require_apart_from_payee(by, project, request, now())
+        actions.require_apart_from_payee(by, project, request, now())
     except Refused as refused:
         return {"returns": can_return, "aside": format_refusal_lines(refused)}
     return {"returns": can_return, "carries": True}
 
 
 def _describe_release_conditions(
-    project: Project, request: PaymentRequest, buyer: invoices.Buyer | None
+    project: Project, request: PaymentRequest, buyer: invoice_queries.Buyer | None
 ) -> list[dict[str, Any]]:
     """Return the conditions for releasing a payment request as display rows (`met`, `text`, `holder`); empty once
     the request is no longer open.
@@ -193,7 +193,7 @@ def request_payment(code: str) -> Any:
         for contract in queries.contracts(project.id)
         if contractor and contract.contractor_id == contractor.id
     ]
-    repairs = retention_queries.repairs_of_contractor(project.id, contractor.id) if contractor else []
+    repairs = warranty_queries.repairs_of_contractor(project.id, contractor.id) if contractor else []
     payable = [*_list_options_for_contracts(project, contracts), *_list_repair_options(project, repairs)]
     only_option = payable[0] if len(payable) == 1 else None
     form = RequestPayment(
@@ -233,7 +233,7 @@ def request_payment(code: str) -> Any:
             project, form.invoice.prepared, form.number.data or _("发票"), at, public=False
         )
         amount, invoice = form.amount.data or ZERO, (form.issuer.data, form.number.data or "")
-        payment_actions.request_payment(
+        actions.request_payment(
             get_actor(),
             project,
             kind,
@@ -257,7 +257,7 @@ def request_payment(code: str) -> Any:
         label=_("提交请款"),
         template="execution/payments/request_payment.html",
         check_buyer=check_buyer,
-        paying_bodies=lambda: invoices.find_paying_bodies(project.path),
+        paying_bodies=lambda: invoice_queries.find_paying_bodies(project.path),
         files=True,
         back=url_for("projects.payments", code=code),
     )
@@ -290,8 +290,8 @@ def _list_options_for_contracts(project: Project, contracts: Sequence[Contract])
 
 
 def _find_contract_for_option(contracts: Sequence[Contract], option_key: str) -> Contract | None:
-    """Return the contract among `contracts` to which the payment request form's option `option_key` refers: the nth for a
-    key ending in `@n`, else the latest; None if there are none.
+    """Return the contract among `contracts` to which the payment request form's option `option_key` refers: the nth
+    for a key ending in `@n`, else the latest; None if there are none.
     """
     position = option_key.partition("@")[2]
     return contracts[int(position) - 1 if position else -1] if contracts else None
@@ -312,14 +312,14 @@ def _list_payable_options(project: Project, contract: Contract) -> list[PayableO
         label = _("节点“%(title)s”，还可请%(left)s", title=milestone.title, left=remaining)
         options.append(PayableOption(f"milestone:{milestone.number}", label, remaining))
     if project.retention_until and project.retention_until <= now().astimezone(ZONE).date():
-        remaining = retention_queries.retention_requestable(contract, now())
+        remaining = warranty_queries.retention_requestable(contract, now())
         options.append(PayableOption("retention", _("质保金，还可请%(left)s", left=remaining), remaining))
     return [option for option in options if option.left > ZERO]
 
 
 def _list_repair_options(project: Project, repairs: Sequence[RepairOrder]) -> list[PayableOption]:
     """Return the payable items for a company's repair orders."""
-    balances = retention_queries.repair_statuses(project.id, now()) if repairs else {}
+    balances = warranty_queries.repair_statuses(project.id, now()) if repairs else {}
     remaining_amounts = [(row, balances[row.id].to_ask) for row in repairs]
     return [
         PayableOption(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=remaining), remaining)
@@ -335,7 +335,7 @@ def verify_payment(code: str, number: int) -> Any:
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.verify_payment(get_actor(), project, payment_request, at)
+        actions.verify_payment(get_actor(), project, payment_request, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -346,7 +346,7 @@ def release_payment(code: str, number: int) -> Any:
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.release_payment(get_actor(), project, payment_request, at)
+        actions.release_payment(get_actor(), project, payment_request, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -356,7 +356,7 @@ def return_payment(code: str, number: int) -> Any:
     """Show and handle the form for returning a payment request to the contractor."""
     project, form = queries.project(code), Reason()
     require(
-        get_actor().roles & {*payment_actions.get_verifying_roles(project), "supervisor", "finance"},
+        get_actor().roles & {*actions.get_verifying_roles(project), "supervisor", "finance"},
         NOT_ALLOWED,
     )
     payment_request = queries.payment(project.id, number)
@@ -364,9 +364,7 @@ def return_payment(code: str, number: int) -> Any:
         project,
         "project.return_payment",
         form,
-        lambda at: payment_actions.return_payment(
-            get_actor(), project, payment_request, form.reason.data or "", at
-        ),
+        lambda at: actions.return_payment(get_actor(), project, payment_request, form.reason.data or "", at),
         title=_("退回第%(n)d号请款", n=number),
         lede=_("退回后承接单位可以改好重新提交，发票可以再用。"),
         label=_("退回"),

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.procurement import keys, sealing
+from micro_projects.execution.procurement import sealing
 from micro_projects.execution.procurement.models import Procurement, ProcurementFile, Quotation
 from micro_projects.execution.procurement.queries import (
     list_reusable_documents,
@@ -23,9 +23,16 @@ from micro_projects.execution.procurement.queries import (
     rescoped_since,
 )
 from micro_projects.execution.procurement.receipt import QuotationContent
-from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
+from micro_projects.execution.project import (
+    award_queries,
+    hook_queries,
+    queries,
+    refusals,
+    rules,
+    task_actions,
+)
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
@@ -57,8 +64,8 @@ def procure(
     # Replacing an imported contractor leaves the project procuring, without any invitation yet.
     if project.state != "procuring" or award_queries.procurement(project.id):
         apply_transition(project, MACHINE, "procure", by=by, at=now)
-    waiting.complete_task(project, "procure", now)
-    waiting.complete_task(project, "purchase", now)
+    task_actions.complete_task(project, "procure", now)
+    task_actions.complete_task(project, "purchase", now)
     return _create_invitation(by, project, text, opens_at, 1, now, papers or {})
 
 
@@ -81,7 +88,7 @@ def reinvite(
     previous = award_queries.procurement(project.id)
     require(previous is None or previous.opened_at is not None, refusals.NOT_OPENED)
     require(may_reinvite(previous), refusals.ALREADY_REINVITED)
-    waiting.complete_task(project, "award", now)
+    task_actions.complete_task(project, "award", now)
     carried_documents = {document.what: document.file.id for document in list_reusable_documents(previous)}
     return _create_invitation(
         by, project, text, opens_at, _next_attempt(previous), now, {**carried_documents, **(papers or {})}
@@ -109,7 +116,7 @@ def _next_attempt(previous: Procurement | None) -> int:
 def was_quoting_period_cut_short(invitation: Procurement) -> bool:
     """Return whether holidays added later left bidders too few working days; the attempt then does not count."""
     project = queries.by_id(invitation.project_id)
-    earliest_opening = places.due_after(invitation.invited_at, get_ruleset(project).quote_days)
+    earliest_opening = place_queries.due_after(invitation.invited_at, get_ruleset(project).quote_days)
     return invitation.method == "several" and invitation.opens_at < earliest_opening
 
 
@@ -125,7 +132,7 @@ def _is_disregarded(invitation: Procurement) -> bool:
 
 def get_budget(project: Project) -> Money:
     """Return the procurement budget: the approved amount, or the committed balance if that is higher."""
-    return max(project.approved, ledger.balance(project.id, "committed"))
+    return max(project.approved, funds_queries.balance(project.id, "committed"))
 
 
 def method(project: Project) -> str:
@@ -137,14 +144,16 @@ def get_earliest_opening(project: Project, now: datetime) -> datetime:
     """Return the earliest time at which quotations may be opened if they are invited now; a single quotation has no
     minimum period.
     """
-    return now if method(project) == "single" else places.due_after(now, get_ruleset(project).quote_days)
+    return (
+        now if method(project) == "single" else place_queries.due_after(now, get_ruleset(project).quote_days)
+    )
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
     """Return the default time for opening quotations invited now: 10:00 on the first working day after the
     quotation period.
     """
-    return places.due_after(now, get_ruleset(project).quote_days + 1) - timedelta(hours=14)
+    return place_queries.due_after(now, get_ruleset(project).quote_days + 1) - timedelta(hours=14)
 
 
 def _create_invitation(
@@ -177,7 +186,7 @@ def _create_invitation(
         method=procurement_method,
         need=1 if procurement_method == "single" else ruleset.quotations,
         text=text,
-        public_key=keys.pairs().make(),
+        public_key=sealing.pairs().make(),
         invited_by=by.id,
         invited_at=now,
         opens_at=opens_at,
@@ -193,10 +202,10 @@ def _create_invitation(
         for kind, file in documents.items()
     )
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.invite", project.ref, now, number=invitation.number, method=procurement_method
     )
-    waiting.open_task(project, "open", "officer", now, due=opens_at + timedelta(days=1))
+    task_actions.open_task(project, "open", "officer", now, due=opens_at + timedelta(days=1))
     inbox.send_notification(
         _list_invitee_ids(project, now),
         build_message(INVITED, title=project.title, at=opens_at),
@@ -216,10 +225,10 @@ def _create_invitation(
 
 def _list_invitee_ids(project: Project, now: datetime) -> list[int]:
     """Return the ids of the area's contractor representatives to invite, excluding proposers and those suspended."""
-    invitee_ids = {holder.person_id for holder in people.holders(project.path, now, ("contractor",))}
+    invitee_ids = {holder.person_id for holder in people_queries.holders(project.path, now, ("contractor",))}
     invitee_ids -= {
-        *asked_queries.proposers(project),
-        *db.session.scalars(firm_queries.select_suspended(now)),
+        *hook_queries.proposers(project),
+        *db.session.scalars(contractor_queries.select_suspended(now)),
     }
     return sorted(invitee_ids)
 
@@ -228,7 +237,7 @@ def notify_bidders_of_restore(since: datetime, now: datetime) -> None:
     """Notify invited bidders, after a backup from `since` was restored, that later quotations may be lost."""
     for project, invitation in open_at(since):
         facts = {"title": project.title, "since": {"moment": since.isoformat()}}
-        if now < invitation.opens_at and keys.pairs().private(invitation.public_key) is not None:
+        if now < invitation.opens_at and sealing.pairs().private(invitation.public_key) is not None:
             message = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
         else:
             message = build_message(QUOTATIONS_LOST, **facts)
@@ -255,7 +264,7 @@ def validate_quotation(
     require(firm.kind != "staff", refusals.NO_CONTRACTOR)
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(days > 0, refusals.NO_DAYS)
-    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
+    require(firm.person_id not in hook_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
     return _require_open_invitation(project, now)
 
@@ -301,13 +310,13 @@ def seal_quotation(
     quotation.sealed, quotation.receipt = sealing.seal(invitation.public_key, content), content.receipt()
     quotation.at, quotation.withdrawn_at = now, None
     db.session.flush()
-    journal.write_audit_entry(by, "project.quote", project.ref, now, number=invitation.number)
+    audit_trail.write_audit_entry(by, "project.quote", project.ref, now, number=invitation.number)
     return quotation
 
 
 def require_not_suspended(firm: Contractor, now: datetime) -> None:
     """Raise `Refused` if the contractor is currently suspended."""
-    until = firm_queries.suspended_until(firm.id, now)
+    until = contractor_queries.suspended_until(firm.id, now)
     require(until is None, refusals.SUSPENDED, firm=firm.name, until=until)
 
 
@@ -323,7 +332,9 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     assert quotation is not None
     quotation.sealed, quotation.withdrawn_at = None, now
     db.session.flush()
-    journal.write_audit_entry(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
+    audit_trail.write_audit_entry(
+        by, "project.withdraw_quotation", project.ref, now, number=invitation.number
+    )
 
 
 def _require_open_invitation(

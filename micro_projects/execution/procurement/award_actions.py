@@ -5,22 +5,29 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.actions import require_not_suspended, was_quoting_period_cut_short
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
-from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
+from micro_projects.execution.project import (
+    award_queries,
+    hook_queries,
+    queries,
+    refusals,
+    rules,
+    task_actions,
+)
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose, is_latest_notice, post
+from micro_projects.execution.project.disclosure_actions import disclose, is_latest_notice, post
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED, url
 from micro_projects.extensions import db
@@ -58,12 +65,12 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     quotation, contractor = require_found(chosen, refusals.NO_QUOTATION)
     require(quotation.id not in procurement_queries.awarded_before(invitation.id), refusals.AWARD_FELL)
     require_not_suspended(contractor, now)
-    require(contractor.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
+    require(contractor.person_id not in hook_queries.proposers(project), refusals.OWN_PROPOSAL)
     ties = note_ties(project, invitation, [bidder for _, bidder in quotations], now)
     require(by.id not in {tie.person for tie in ties if tie.firm == contractor.id}, refusals.TIED)
     independent_count = _require_enough_quotations(invitation, quotations, ties)
     amount = quotation.amount or ZERO
-    limit = ledger.balance(project.id, "committed")
+    limit = funds_queries.balance(project.id, "committed")
     require(amount <= limit, refusals.TOO_DEAR, amount=amount, limit=limit)
     is_single_source = invitation.method == "single"
     require(
@@ -74,7 +81,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     needs_reason = rules.reason_needed(invitation.method, independent_count, invitation.need, is_lowest)
     require(not needs_reason or reason.strip(), refusals.REASON_NEEDED)
     new_award = _store_award(by, project, quotation, amount, reason, now)
-    waiting.complete_task(project, "award", now)
+    task_actions.complete_task(project, "award", now)
     inbox.send_notification(
         [contractor.person_id], build_message(AWARDED, title=project.title), url(project), now
     )
@@ -117,7 +124,7 @@ def _store_award(
     )
     db.session.add(new_award)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.award", project.ref, now, contractor=new_award.contractor_id, fen=amount.fen
     )
     return new_award
@@ -172,7 +179,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     if outcome == "fact":
         quotations = award_queries.quotations(invitation.id)
         ties = note_ties(project, invitation, [contractor for _, contractor in quotations], now)
-        waiting.complete_task(project, "contract", now)
+        task_actions.complete_task(project, "contract", now)
         _post_award_notice(by, project, current_award, quotations, ties, now, notice)
         return
     if outcome == "procedure":
@@ -188,7 +195,7 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
     """Cancel the pending award if its contractor is suspended, publish that, and return whether it was cancelled."""
     permit(by, "project.drop_award", project.place_id, project.path)
     current_award = award_queries.award(project.id) if project.state == "procuring" else None
-    if current_award is None or firm_queries.suspended_until(current_award.contractor_id, now) is None:
+    if current_award is None or contractor_queries.suspended_until(current_award.contractor_id, now) is None:
         return False
     contractor = db.session.get_one(Contractor, current_award.contractor_id)
     cancel_award(by, project, current_award, procurement_rules.FIRM_SUSPENDED, now)
@@ -222,9 +229,13 @@ def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: dat
     """Cancel an award and, unless the project is terminated, reopen the officer's task to award it."""
     made.cancelled_at, made.cancelled_reason = now, reason
     db.session.flush()
-    journal.write_audit_entry(by, "project.cancel_award", project.ref, now, award=made.id)
-    waiting.complete_task(project, "contract", now)
+    audit_trail.write_audit_entry(by, "project.cancel_award", project.ref, now, award=made.id)
+    task_actions.complete_task(project, "contract", now)
     if project.state != "terminated":
-        waiting.open_task(
-            project, "award", "officer", now, due=places.due_after(now, get_ruleset(project).award_days)
+        task_actions.open_task(
+            project,
+            "award",
+            "officer",
+            now,
+            due=place_queries.due_after(now, get_ruleset(project).award_days),
         )

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -45,7 +45,7 @@ class Procurement(Base):
     void_why: Mapped[str | None]
     """Why the invitation is void; a key of `rules.VOID`."""
     text_told: Mapped[str] = column_property(
-        telling.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
+        redacted_columns.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
     )
 
 
@@ -94,10 +94,10 @@ class Quotation(Base):
     at: Mapped[datetime]
     withdrawn_at: Mapped[datetime | None]
     text_told: Mapped[str | None] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             text,
             "project",
-            telling.select_by_id(Procurement.project_id, procurement_id),
+            redacted_columns.select_by_id(Procurement.project_id, procurement_id),
             "project.opened",
             "said",
         )
@@ -152,7 +152,7 @@ class Award(Base):
     cancelled_at: Mapped[datetime | None]
     cancelled_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(reason, "project", project_id, "notice.E1", "facts", at=at)
+        redacted_columns.redact_column(reason, "project", project_id, "notice.E1", "facts", at=at)
     )
 
 

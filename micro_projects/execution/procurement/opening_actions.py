@@ -6,20 +6,18 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.procurement import keys, sealing, tie_queries
-from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.procurement import conflict_queries, queries, rules, sealing
 from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
 from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.execution.procurement.rules import Tie
-from micro_projects.execution.project import award_queries, refusals, waiting
+from micro_projects.execution.project import award_queries, refusals, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -44,16 +42,16 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
-    quotations = procurement_queries.sealed(invitation.id)
+    quotations = queries.sealed(invitation.id)
     contents = _decrypt_quotations(invitation, quotations)
     invitation.opened_at, invitation.opened_by = now, by.id
     db.session.flush()
-    keys.destroy_once_opened(invitation.public_key)
-    waiting.complete_task(project, "open", now)
-    waiting.open_task(
-        project, "award", "officer", now, due=places.due_after(now, get_ruleset(project).award_days)
+    sealing.destroy_once_opened(invitation.public_key)
+    task_actions.complete_task(project, "open", now)
+    task_actions.open_task(
+        project, "award", "officer", now, due=place_queries.due_after(now, get_ruleset(project).award_days)
     )
-    journal.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quotations))
+    audit_trail.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quotations))
     if contents is None:
         invitation.void_at, invitation.void_why = now, "unreadable"
         db.session.flush()
@@ -78,7 +76,7 @@ def _decrypt_quotations(
     invitation: Procurement, quotations: Sequence[tuple[Quotation, Contractor]]
 ) -> list[QuotationContent] | None:
     """Decrypt all quotations; return None if the key is lost or any is unreadable or names another bidder."""
-    key = keys.pairs().private(invitation.public_key)
+    key = sealing.pairs().private(invitation.public_key)
     if key is None:
         return None if quotations else []
     contents = [
@@ -101,7 +99,7 @@ def _disclose_opening(
 ) -> None:
     """Record ties between the bidders and publish the opened quotations, cheapest first."""
     ties = note_ties(project, invitation, contractors, now)
-    independent = procurement_rules.independent([contractor.id for contractor in contractors], ties)
+    independent = rules.independent([contractor.id for contractor in contractors], ties)
     names = {contractor.credit_code: contractor.name for contractor in contractors}
     facts = {
         "independent": independent,
@@ -142,11 +140,11 @@ def note_ties(
     """Detect bidders' relationships and conflicts of interest, store the new ones and return all found so far."""
     stored_ties = [
         Tie(row.contractor_id, row.why, row.other_id, row.person_id, row.role or "")
-        for row in procurement_queries.ties(invitation.id)
+        for row in queries.ties(invitation.id)
     ]
-    bidders = tie_queries.bidders(firms, now)
-    detected_ties = procurement_rules.links(bidders)
-    detected_ties += procurement_rules.ties(bidders, tie_queries.overseers(project, now))
+    bidders = conflict_queries.bidders(firms, now)
+    detected_ties = rules.links(bidders)
+    detected_ties += rules.ties(bidders, conflict_queries.overseers(project, now))
     new_ties = [tie for tie in detected_ties if tie not in stored_ties]
     db.session.add_all(
         BidderTie(
@@ -169,7 +167,7 @@ def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[s
     their public names; only those of `firms` are included.
     """
     contractor_names = {contractor.id: contractor.name for contractor in firms}
-    names = people.names([tie.person for tie in found_ if tie.person is not None])
+    names = people_queries.names([tie.person for tie in found_ if tie.person is not None])
     return [
         {"name": contractor_names[tie.firm], "other": contractor_names[tie.other], "why": tie.why}
         if tie.other is not None

@@ -6,12 +6,11 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from micro_projects.community.people import queries as people
-from micro_projects.execution.firms import records as firm_records
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.firms.rules import NEW, PerformanceRecord
-from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.community.people import queries as people_queries
+from micro_projects.execution.contractors import performance_records
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import NEW, PerformanceRecord
+from micro_projects.execution.procurement import queries, rules
 from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
 from micro_projects.execution.project import award_queries
 from micro_projects.kernel.money import ZERO, Money
@@ -59,16 +58,14 @@ def comparison(invitation: Procurement | None) -> Comparison:
     quotations = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
     if not quotations or invitation is None:
         return Comparison([], 0, [])
-    ties = procurement_queries.ties(invitation.id)
+    ties = queries.ties(invitation.id)
     contractors = {contractor.id: contractor for _quotation, contractor in quotations}
-    names = people.names([tie.person_id for tie in ties if tie.person_id is not None])
-    records = firm_records.records(contractors)
-    cancelled_ids = procurement_queries.awarded_before(invitation.id)
-    replaced = procurement_queries.replaced(invitation.id) if cancelled_ids else set()
-    suspended = (
-        procurement_queries.find_cancelled_by_suspension(invitation.id) if cancelled_ids - replaced else set()
-    )
-    remaining_budget = procurement_queries.get_remaining_budget(invitation) if invitation.number > 1 else None
+    names = people_queries.names([tie.person_id for tie in ties if tie.person_id is not None])
+    records = performance_records.records(contractors)
+    cancelled_ids = queries.awarded_before(invitation.id)
+    replaced = queries.replaced(invitation.id) if cancelled_ids else set()
+    suspended = queries.find_cancelled_by_suspension(invitation.id) if cancelled_ids - replaced else set()
+    remaining_budget = queries.get_remaining_budget(invitation) if invitation.number > 1 else None
     lowest = quotations[0][0].amount or ZERO
     lines = [
         QuotationRow(
@@ -83,11 +80,11 @@ def comparison(invitation: Procurement | None) -> Comparison:
         )
         for quotation, contractor in quotations
     ]
-    bidder_ties = [procurement_rules.Tie(tie.contractor_id, tie.why, other=tie.other_id) for tie in ties]
+    bidder_ties = [rules.Tie(tie.contractor_id, tie.why, other=tie.other_id) for tie in ties]
     tie_descriptions = [_describe_tie(tie, contractors, names) for tie in ties]
     return Comparison(
         lines,
-        procurement_rules.independent(list(contractors), bidder_ties),
+        rules.independent(list(contractors), bidder_ties),
         tie_descriptions,
         remaining_budget,
     )
@@ -97,7 +94,7 @@ def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dic
     """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
     or supervises the project.
     """
-    reason, contractor = _(procurement_rules.WHYS[tie.why]), contractors[tie.contractor_id].name
+    reason, contractor = _(rules.WHYS[tie.why]), contractors[tie.contractor_id].name
     if tie.other_id is not None:
         return str(
             _(
@@ -107,7 +104,7 @@ def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dic
                 why=reason,
             )
         )
-    role = _(procurement_rules.OVERSEERS[str(tie.role)])
+    role = _(rules.OVERSEERS[str(tie.role)])
     name = names.get(tie.person_id or 0, "")
     return str(_("%(firm)s和%(role)s%(name)s：%(why)s", firm=contractor, role=role, name=name, why=reason))
 
@@ -120,7 +117,7 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
     if invitation.opened_at is None:
         return ""  # The template shows the formatted deadline instead.
     if invitation.void_at is not None:
-        reason = _(procurement_rules.VOID[str(invitation.void_why)])
+        reason = _(rules.VOID[str(invitation.void_why)])
         return str(_("这次邀请的报价已经作废（%(why)s），将重新邀请。", why=reason))
     if award is not None:
         return str(

@@ -10,10 +10,10 @@ from sqlalchemy import Executable, Select, case, func, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.procurement.models import (
     Award,
@@ -188,13 +188,13 @@ def of_bidder(by: Actor | None, invitation: Procurement | None) -> Quotation | N
 
 def open_to_objections(project_id: int, now: datetime) -> Notice | None:
     """Return the project's latest award notice (E1) if it is still open to objections, otherwise None."""
-    newest = notices.newest(project_id, "E1")
+    newest = log_queries.newest(project_id, "E1")
     notice = newest[0] if newest else None
     return notice if notice and notice.ends_at and now < notice.ends_at else None
 
 
 def is_award_effective(project_id: int) -> bool:
     """Return whether the project has a current award and its latest award notice (E1) has taken effect."""
-    newest = notices.newest(project_id, "E1")
+    newest = log_queries.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     return bool(newest and newest[1].released_at and db.session.scalar(in_force))

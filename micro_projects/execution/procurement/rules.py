@@ -1,6 +1,6 @@
 """Pure detection of related bidders and of conflicts of interest with staff and supervisors (X3).
 
-Names, phone numbers and addresses are compared as keyed hashes ("marks", see `community.people.alike`).
+Names, phone numbers and addresses are compared as keyed hashes ("marks", see `community.people.matching`).
 """
 
 from __future__ import annotations

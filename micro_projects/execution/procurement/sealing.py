@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import secrets
+from pathlib import Path
 from typing import Any
 
+from flask import current_app
+
+from micro_projects.db.transactions import after_commit
 from micro_projects.execution.procurement.receipt import QuotationContent
-from micro_projects.kernel import canonical, sealing
+from micro_projects.kernel import atomic_file, canonical, sealing
+from micro_projects.kernel.key_pairs import KeyPairs
 
 SIZE = 4_608
 """The padded size in bytes: room for 1,000 four-byte characters and the other fields."""
@@ -31,3 +36,17 @@ def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> QuotationCon
     except (sealing.CryptoError, canonical.NotCanonical, TypeError):
         return None
     return quoted if quoted.receipt() == receipt else None
+
+
+def pairs() -> KeyPairs:
+    """Return the store of key pairs that encrypt sealed quotations until their opening."""
+    keys: Path = current_app.extensions["settings"].keys
+    return KeyPairs(keys / "quotations")
+
+
+def destroy_once_opened(public_key: bytes) -> None:
+    """Shred the private key that decrypts an invitation's sealed quotations, after the current transaction commits;
+    a rollback leaves it intact.
+    """
+    file = pairs().path(public_key)
+    after_commit(lambda: atomic_file.shred(file))

@@ -10,29 +10,31 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions as procurement_award_actions
-from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
-from micro_projects.execution.procurement import pages as procurement_pages
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.procurement import (
+    actions,
+    award_actions,
+    opening_actions,
+    pages,
+    rescope_actions,
+    rules,
+)
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
-from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.models import Procurement, Quotation
-from micro_projects.execution.project import asked_queries, award_queries, page_queries, queries, refusals
+from micro_projects.execution.project import award_queries, hook_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.answering import attach_project_file, handle_project_form
+from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.withheld import redact_version
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -49,13 +51,13 @@ def procurement(code: str) -> Any:
     by = get_actor_or_none()
     project_page = page_queries.load_project_page(code, by.id if by else 0)
     project, invitation = project_page.project, project_page.procurement
-    comparison = procurement_pages.comparison(invitation)
+    comparison = pages.comparison(invitation)
     winner = project_page.contractor.name if project_page.contractor else ""
-    lede = procurement_pages.lede(
+    lede = pages.lede(
         invitation, comparison, winner, project_page.award.amount if project_page.award else None
     )
     if project.state == "terminated" and project_page.award is None:
-        lede = procurement_pages.lede_when_over(invitation, len(comparison.lines))
+        lede = pages.lede_when_over(invitation, len(comparison.lines))
     return render_template(
         "execution/procurement/procurement.html",
         whole=project_page,
@@ -66,14 +68,16 @@ def procurement(code: str) -> Any:
         notice=procurement_queries.open_to_objections(project.id, now()) if project_page.award else None,
         own=procurement_queries.of_bidder(by, invitation),
         papers=procurement_queries.papers_of(invitation),
-        paper_names=procurement_rules.PAPERS,
+        paper_names=rules.PAPERS,
         changing=None
         if project_page.award or project.state != "procuring"
         else queries.open_variation(project.id),
-        may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
-        barred=lambda: project_page.stands_aside or firm_queries.own_suspended_until(get_actor().id, now()),
-        share_of=procurement_pages.format_percent_difference,
-        record_of=procurement_pages.describe_track_record,
+        may_reinvite=lambda: actions.may_reinvite(invitation),
+        barred=lambda: (
+            project_page.stands_aside or contractor_queries.own_suspended_until(get_actor().id, now())
+        ),
+        share_of=pages.format_percent_difference,
+        record_of=pages.describe_track_record,
         may=lambda name: may(by, name, project.place_id, project.path),
         now=now(),
     )
@@ -85,12 +89,12 @@ def procure(code: str) -> Any:
     """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
     ruleset, form = get_ruleset(project), _build_invitation_form(project)
-    amount, single = procurement_actions.get_budget(project), procurement_actions.method(project) == "single"
+    amount, single = actions.get_budget(project), actions.method(project) == "single"
     return handle_project_form(
         project,
         "project.procure",
         form,
-        lambda at: procurement_actions.procure(
+        lambda at: actions.procure(
             get_actor(), project, form.text.data or "", form.when(), at, _attach_documents(project, form, at)
         ),
         files=True,
@@ -102,7 +106,7 @@ def procure(code: str) -> Any:
             "这个项目%(amount)s，至少要%(n)d家报价，最早%(at)s开启。",
             amount=amount,
             n=ruleset.quotations,
-            at=last_minute(procurement_actions.get_earliest_opening(project, now())),
+            at=last_minute(actions.get_earliest_opening(project, now())),
         ),
         label=_("公开邀请"),
     )
@@ -113,12 +117,12 @@ def _build_invitation_form(project: Project) -> Invite:
     proposal.
     """
     previous, ruleset = award_queries.procurement(project.id), get_ruleset(project)
-    version = proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
+    version = proposal_queries.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
     text = or_blank(previous.text_told if previous else redact_version(version).wish if version else "")
-    if previous is None and procurement_actions.method(project) == "single":
+    if previous is None and actions.method(project) == "single":
         reason = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(ruleset.quotations_from))
         text = f"{text}\n{reason}"
-    opens = procurement_actions.usual_opening(project, now()).astimezone(ZONE)
+    opens = actions.usual_opening(project, now()).astimezone(ZONE)
     return Invite(data={"text": text, "opens_at": opens})
 
 
@@ -126,9 +130,7 @@ def _attach_documents(project: Project, form: Invite, at: datetime) -> dict[str,
     """Attach the invitation's uploads to the project as public files; return their ids by document kind."""
     file_ids = {}
     for kind, prepared in form.papers().items():
-        file = attach_project_file(
-            project, prepared, f"{project.title}：{procurement_rules.PAPERS[kind]}", at
-        )
+        file = attach_project_file(project, prepared, f"{project.title}：{rules.PAPERS[kind]}", at)
         assert file is not None
         file_ids[kind] = file
     return file_ids
@@ -143,13 +145,13 @@ def reinvite(code: str) -> Any:
     previous = award_queries.procurement(project.id)
     carried_documents = procurement_queries.list_reusable_documents(previous)
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
-    if previous is not None and procurement_actions.was_quoting_period_cut_short(previous):
+    if previous is not None and actions.was_quoting_period_cut_short(previous):
         lede += " " + _("上一次报价期间有工作日改为放假，各单位的时间不够，那一次不计入邀请次数。")
     return handle_project_form(
         project,
         "project.reinvite",
         form,
-        lambda at: procurement_actions.reinvite(
+        lambda at: actions.reinvite(
             get_actor(), project, form.text.data or "", form.when(), at, _attach_documents(project, form, at)
         ),
         files=True,
@@ -180,9 +182,9 @@ def quote(code: str) -> Any:
         "invitation": invitation,
         "firm": contractor,
     }
-    context |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
-    context["suspended"] = firm_queries.suspended_until(contractor.id, now()) if contractor else None
-    context["is_author"] = by.id in asked_queries.proposers(project)
+    context |= {"papers": procurement_queries.papers_of(invitation), "paper_names": rules.PAPERS}
+    context["suspended"] = contractor_queries.suspended_until(contractor.id, now()) if contractor else None
+    context["is_author"] = by.id in hook_queries.proposers(project)
 
     def render_page(extra: list[str] | None = None) -> str:
         """Render the form for submitting or replacing a sealed quotation."""
@@ -199,11 +201,11 @@ def quote(code: str) -> Any:
     try:
         if SEEN not in request.form:
             require_unchanged(_get_form_version(invitation))
-            procurement_actions.require_can_quote(by, project, amount, days, now())
+            actions.require_can_quote(by, project, amount, days, now())
             return _render_quotation_preview(context, amount, own_quotation)
         with begin_write() as at:
             require_unchanged(_get_form_version(award_queries.procurement(project.id)))
-            sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
+            sealed = actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
         return render_page(format_refusal_lines(refused)), refused.refusal.status
     return render_template(
@@ -223,7 +225,7 @@ def _get_form_version(invitation: Procurement | None) -> int:
 def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotation: Quotation | None) -> str:
     """Render the preview of a quotation for the bidder to check before it is sealed."""
     project = context["project"]
-    budget = procurement_actions.get_budget(project)
+    budget = actions.get_budget(project)
     previous = procurement_queries.of_person(context["invitation"].id, get_actor().id)
     return render_template(
         "execution/procurement/quote_check.html",
@@ -231,7 +233,7 @@ def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotat
         own=own_quotation,
         words=in_words(amount),
         money=budget,
-        doubt=procurement_rules.get_price_warning(amount, budget),
+        doubt=rules.get_price_warning(amount, budget),
         seen_name=SEEN,
         seen=previous.receipt if previous else "",
         back_name=BACK,
@@ -244,7 +246,7 @@ def withdraw_quotation(code: str) -> Any:
     """Withdraw the bidder's sealed quotation and redirect to the quotation form."""
     project = queries.project(code)
     with begin_write() as at:
-        procurement_actions.withdraw_quotation(get_actor(), project, at)
+        actions.withdraw_quotation(get_actor(), project, at)
     return redirect(url_for("projects.quote", code=code), 303)
 
 
@@ -254,7 +256,7 @@ def open_quotations(code: str) -> Any:
     """Open all of the project's quotations and redirect to the procurement page."""
     project = queries.project(code)
     with begin_write() as at:
-        procurement_opening_actions.open_quotations(get_actor(), project, at)
+        opening_actions.open_quotations(get_actor(), project, at)
     return redirect(url_for("projects.procurement", code=code), 303)
 
 
@@ -272,7 +274,7 @@ def award(code: str) -> Any:
         project,
         "project.award",
         form,
-        lambda at: procurement_award_actions.award(
+        lambda at: award_actions.award(
             get_actor(), project, form.contractor.data, form.reason.data or "", at
         ),
         title=_("确定中选单位"),
@@ -292,7 +294,7 @@ def rescope(code: str) -> Any:
         project,
         "project.rescope",
         form,
-        lambda at: procurement_rescope_actions.rescope(
+        lambda at: rescope_actions.rescope(
             get_actor(), project, form.amount.data or ZERO, form.scope.data, form.reason.data or "", at
         ),
         title=_("调整内容或金额"),

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.kinds import rules as kind_rules
-from micro_projects.execution.project import waiting
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.project import task_actions
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.rules import RECORD_DAYS
+from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -33,19 +33,19 @@ BEGUN = N_("项目%(code)s“%(title)s”已开始实施。")
 def get_ruleset(project: Project) -> Ruleset:
     """Return the rules of the project's cycle."""
     assert project.cycle_id is not None
-    return cycles.by_id(project.cycle_id).pack
+    return cycle_queries.by_id(project.cycle_id).pack
 
 
 def get_contract_rules(project: Project) -> Ruleset:
     """Return the cycle's rules as they apply to a contract for this kind of project."""
-    return kind_rules.adapt_rules(project.paperwork, project.approved, get_ruleset(project))
+    return goods_rules.adapt_rules(project.paperwork, project.approved, get_ruleset(project))
 
 
 def create_project(
     proposal: Proposal, cost: Money, location: str, by: Actor, now: datetime, *, urgent: bool = False
 ) -> Project:
     """Create and return the project for an approved proposal and commit its `cost` in the ledger (P14, X1)."""
-    subject = journal.new_subject(
+    subject = audit_trail.new_subject(
         "project", proposal.code, proposal.place_id, proposal.path, proposal.cycle_id
     )
     assert proposal.cycle_id is not None
@@ -58,9 +58,9 @@ def create_project(
         kind=proposal.kind,
         location=location,
         approved=cost,
-        cap=cycles.by_id(proposal.cycle_id).pack.cap(proposal.kind),
+        cap=cycle_queries.by_id(proposal.cycle_id).pack.cap(proposal.kind),
         simplified=proposal.simplified,
-        by_kind=cycles.by_id(proposal.cycle_id).pack.by_kind,
+        by_kind=cycle_queries.by_id(proposal.cycle_id).pack.by_kind,
         born_at=now,
         in_use_on=None,
         retention_until=None,
@@ -69,16 +69,20 @@ def create_project(
     )
     db.session.add(project)
     db.session.flush()
-    journal.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
+    audit_trail.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
     ruleset = get_ruleset(project)
-    if kind_rules.may_purchase(project.paperwork, cost, ruleset):
-        waiting.open_task(project, "purchase", "worker", now, due=places.due_after(now, RECORD_DAYS))
+    if goods_rules.may_purchase(project.paperwork, cost, ruleset):
+        task_actions.open_task(
+            project, "purchase", "worker", now, due=place_queries.due_after(now, RECORD_DAYS)
+        )
     else:
-        waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, ruleset.procure_days))
+        task_actions.open_task(
+            project, "procure", "officer", now, due=place_queries.due_after(now, ruleset.procure_days)
+        )
     message = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
-    funds.commit(by, subject, cost, message, now, urgent=urgent)
-    project_hooks.project_funded.emit(project, by, now)
+    project_actions.commit(by, subject, cost, message, now, urgent=urgent)
+    execution_hookspecs.project_funded.emit(project, by, now)
     return project
 
 
@@ -86,6 +90,6 @@ def start(by: Actor, project: Project, now: datetime) -> None:
     """Mark a contracted project's work as started and publish that (X5)."""
     permit(by, "project.start", project.place_id, project.path)
     apply_transition(project, MACHINE, "start", by=by, at=now)
-    waiting.complete_task(project, "start", now)
+    task_actions.complete_task(project, "start", now)
     text = STARTED if project.paperwork == "works" else BEGUN
     disclose(project, "start", build_message(text, code=project.code, title=project.title), now)

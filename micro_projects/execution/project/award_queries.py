@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from sqlalchemy import Select, select
 
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.refusals import NO_SUCH_FIRM
 from micro_projects.extensions import db

@@ -10,17 +10,17 @@ from typing import Any
 from sqlalchemy import Row, Select, case, func, literal, null, or_, select, tuple_, union, union_all
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
-from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.web.converters import parse_integer
 
 FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
@@ -69,7 +69,7 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             progress.correlate(Contract).scalar_subquery().label("done"),
             overdue_count.correlate(Project).scalar_subquery().label("late"),
             case((after_photo.id.is_not(None), before_photo.token)).label("before"),
-            func.coalesce(after_photo.token, photos.first(Project.proposal_id)).label("photo"),
+            func.coalesce(after_photo.token, photo_queries.first(Project.proposal_id)).label("photo"),
         )
         .select_from(SubjectRow)
         .join(Project, Project.id == SubjectRow.id)

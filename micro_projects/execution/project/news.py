@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import load_only
 
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.notices.showing import sentence
+from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.web.formatting import day

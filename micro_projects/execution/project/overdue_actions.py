@@ -4,25 +4,24 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.motions.queries import select_with_office
 from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.disclosure.objections.rules import OPEN
-from micro_projects.execution import clock_queries
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution import job_queries
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import award_queries, parties, queries, rules, waiting
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.project import award_queries, parties, queries, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
@@ -86,7 +85,7 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     permit(by, "project.disclose_overdue", project.place_id, project.path)
     if wait.met_at is not None or wait.due_at is None or wait.due_at > now:
         return
-    if wait.what in waiting.ASKS:
+    if wait.what in task_actions.ASKS:
         _handle_missed_claim_deadline(by, project, wait, now)
         return
     if wait.what in HEARINGS and _extend_for_new_holidays(by, project, wait, now):
@@ -95,12 +94,12 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
         return  # If the new deadline has also passed, the job is due again at once.
     wait.overdue_at = now
     db.session.flush()
-    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
+    audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     held_by = rules.held_by(wait.what, wait.holder, project.purchase)
     holder = rules.HOLDERS[held_by]
     recipients = {
         role_holder.person_id
-        for role_holder in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))
+        for role_holder in people_queries.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))
     }
     recipients |= _get_assignee_ids(project, wait, now)
     inbox.send_notification(
@@ -110,13 +109,13 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
         now,
         at_once=True,
     )
-    waiting.request_substitute(project, wait.what, wait.holder, now, wait.ref_id)
+    task_actions.request_substitute(project, wait.what, wait.holder, now, wait.ref_id)
     task_label = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     # Neither a repayment nor a staff purchase needs the contractor role.
     if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
         _notify_of_expired_role(project, _get_assignee_ids(project, wait, now), now)
     if wait.holder == "supervisor":
-        project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)
+        execution_hookspecs.supervisor_overdue.emit(project.id, wait.what, by, now)
     message = build_message(
         LATE, code=project.code, title=project.title, what=task_label, holder=holder, due=wait.due_at
     )
@@ -128,7 +127,7 @@ def _notify_of_expired_role(project: Project, representative_ids: set[int], now:
     """Notify the representatives, officers and administrators if any of the contractor's representatives
     (`representative_ids`) no longer holds the contractor role.
     """
-    holders = people.holders(project.path, now, ("contractor", "officer", "admin"))
+    holders = people_queries.holders(project.path, now, ("contractor", "officer", "admin"))
     if expired_ids := representative_ids - {
         role_holder.person_id for role_holder in holders if role_holder.role == "contractor"
     }:
@@ -143,7 +142,7 @@ def _notify_of_expired_role(project: Project, representative_ids: set[int], now:
 def _extend_for_new_holidays(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
     """Extend a contractor's response deadline for holidays added since it was set; return whether it moved."""
     ruleset, is_termination = get_ruleset(project), task.what == "hear_firm"
-    new_deadline = places.due_after(
+    new_deadline = place_queries.due_after(
         task.since, ruleset.answer_days if is_termination else reply_days(ruleset.settle_days)
     )
     if new_deadline <= now:
@@ -153,7 +152,7 @@ def _extend_for_new_holidays(by: Actor, project: Project, task: ProjectTask, now
         termination.hear_until = new_deadline
     if not is_termination and (draft := settlement_queries.draft(project.id)):
         draft.due_at = new_deadline
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
     )
     message = build_message(
@@ -171,10 +170,10 @@ def _extend_dependent_deadlines(by: Actor, project: Project, until: datetime, no
         if task.what not in AFTER_HEARING or task.due_at is None or task.overdue_at is not None:
             continue
         since = task.since if task.what == "settle" else until
-        new_deadline = places.due_after(since, getattr(ruleset, AFTER_HEARING[task.what]))
+        new_deadline = place_queries.due_after(since, getattr(ruleset, AFTER_HEARING[task.what]))
         if new_deadline > task.due_at:
             task.due_at = new_deadline
-            journal.write_audit_entry(
+            audit_trail.write_audit_entry(
                 by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
             )
 
@@ -208,12 +207,14 @@ def _recompute_deadline(by: Actor, project: Project, task: ProjectTask, now: dat
         unblocked_times.append(now)
     if not unblocked_times:
         return False
-    new_deadline = places.due_after(max(unblocked_times), getattr(get_ruleset(project), HELD[task.what]))
+    new_deadline = place_queries.due_after(
+        max(unblocked_times), getattr(get_ruleset(project), HELD[task.what])
+    )
     new_deadline = max(new_deadline, _find_announced_deadline(project, task) or new_deadline)
     if task.due_at is not None and new_deadline <= task.due_at:
         return False
     task.due_at = new_deadline
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
     )
     return True
@@ -240,7 +241,7 @@ def _reassign_escalated_task(by: Actor, project: Project, task: ProjectTask, now
     if until is None:
         return False
     moved, task.holder, task.due_at = until != task.due_at, "officer", until
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.limit_anew", project.ref, now, what=task.what, until=until.isoformat()
     )
     return moved
@@ -248,7 +249,7 @@ def _reassign_escalated_task(by: Actor, project: Project, task: ProjectTask, now
 
 def _list_hold_end_times(project: Project, task: ProjectTask) -> list[datetime] | None:
     """Return when each objection or account dispute stopped blocking a task, or None while one still does."""
-    objections = clock_queries.objections_to(project.id, BEHIND[task.what]) if task.what in BEHIND else []
+    objections = job_queries.objections_to(project.id, BEHIND[task.what]) if task.what in BEHIND else []
     draft = settlement_queries.draft(project.id) if task.what == "settle" else None
     if any(objection.state in OPEN for objection in objections) or (
         draft and draft.state in ("disputed", "insisted")
@@ -301,11 +302,11 @@ def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask
     contract = db.session.get_one(Contract, reversed_payment.contract_id if reversed_payment else task.ref_id)
     unclaimed = _get_claimable_amount(project, contract, reversed_payment, now)
     if not unclaimed:
-        waiting.complete_task(project, task.what, now, task.ref_id)
+        task_actions.complete_task(project, task.what, now, task.ref_id)
         return
     task.overdue_at, task.due_at = now, None
     db.session.flush()
-    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=task.what, holder=task.holder)
+    audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=task.what, holder=task.holder)
     contractor = db.session.get_one(Contractor, contract.contractor_id)
     message = build_message(STILL_YOURS, title=project.title, amount=unclaimed)
     inbox.send_notification([contractor.person_id], message, f"{url(project)}/payments/new", now)
@@ -324,7 +325,9 @@ def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask
 def _get_claimable_amount(
     project: Project, contract: Contract, reversed_payment: PaymentRequest | None, now: datetime
 ) -> Money:
-    """Return what a contractor can still request: the reversed payment `reversed_payment`, or else its unrequested claim."""
+    """Return what a contractor can still request: the reversed payment `reversed_payment`, or else its unrequested
+    claim.
+    """
     if reversed_payment and (
         reversed_payment.kind in KEPT or not payment_conditions.is_contract_over(project, contract)
     ):
@@ -349,5 +352,5 @@ def _get_assignee_ids(project: Project, task: ProjectTask, now: datetime) -> set
         return {award_queries.get_representative_id(contract.contractor_id)} if contract else set()
     return {
         role_holder.person_id
-        for role_holder in people.holders(project.path, now, OFFICES.get(holder, (holder,)))
+        for role_holder in people_queries.holders(project.path, now, OFFICES.get(holder, (holder,)))
     }

@@ -10,27 +10,26 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, Select, exists, false, func, select
 from sqlalchemy.orm import aliased, defer
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.pause_models import Pause
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.advance_queries import unearned_fen
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest, Reversal
+from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.procurement.models import Award, Procurement
-from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART

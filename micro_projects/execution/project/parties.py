@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from micro_projects.community.people import queries as people
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.community.people import queries as people_queries
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import asked_queries, award_queries, queries, refusals
+from micro_projects.execution.project import award_queries, hook_queries, queries, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
@@ -23,9 +23,9 @@ CLERKS = frozenset({"worker", "officer"})
 
 def supervisors(project: Project) -> set[int]:
     """Return the person ids of the supervisors drawn for a project."""
-    if not project_hooks.find_project_supervisors.is_implemented():
+    if not execution_hookspecs.find_project_supervisors.is_implemented():
         return set()
-    drawn: set[int] = project_hooks.find_project_supervisors(project.id)
+    drawn: set[int] = execution_hookspecs.find_project_supervisors(project.id)
     return drawn
 
 
@@ -37,9 +37,12 @@ def require_supervisor(by: Actor, project: Project) -> None:
 
 def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
     """Raise `Refused` (403) if `by` is an author, lives with one, or represents or is related to the contractor."""
-    require(by.id not in asked_queries.list_recused_people(project.id), refusals.HAS_INTEREST)
+    require(by.id not in hook_queries.list_recused_people(project.id), refusals.HAS_INTEREST)
     if project.is_imported:  # no opening of quotations has recorded the ties
-        require(not project_hooks.find_tied_people(project.id, [by.id], context.now()), refusals.HAS_INTEREST)
+        require(
+            not execution_hookspecs.find_tied_people(project.id, [by.id], context.now()),
+            refusals.HAS_INTEREST,
+        )
 
 
 def is_clerk(by: Actor, project: Project, firm: Contractor) -> bool:
@@ -116,7 +119,9 @@ def contract_in_force(project: Project) -> Contract:
 def holds(project: Project) -> list[str]:
     """Return the reasons for supervisors' open holds on the project's payments."""
     return [
-        str(reason) for reasons in project_hooks.collect_payment_holds.emit(project.id) for reason in reasons
+        str(reason)
+        for reasons in execution_hookspecs.collect_payment_holds.emit(project.id)
+        for reason in reasons
     ]
 
 
@@ -124,7 +129,7 @@ def open_findings(project: Project) -> list[int]:
     """Return the ids of the project's unresolved findings and defects."""
     return [
         int(finding_id)
-        for finding_ids in project_hooks.collect_open_findings.emit(project.id)
+        for finding_ids in execution_hookspecs.collect_open_findings.emit(project.id)
         for finding_id in finding_ids
     ]
 
@@ -135,5 +140,5 @@ def pseudonymize_actors(project: Project, who: Mapping[str, int | None]) -> dict
 
     They are keyed hashes: anyone can see that the people differ, but not who they are.
     """
-    vault = people.vault()
+    vault = people_queries.vault()
     return {step: vault.index("hand", f"{project.code}:{person}").hex()[:16] for step, person in who.items()}

@@ -8,14 +8,14 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import undefer
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.milestones.models import Evidence, Milestone
+from micro_projects.execution.payments.mistaken_payments import not_owed
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
-from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.procurement.models import Procurement
 from micro_projects.execution.project.award_queries import award as award
 from micro_projects.execution.project.award_queries import contractor as contractor

@@ -7,22 +7,22 @@ from datetime import datetime
 
 from sqlalchemy import select
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.models import File
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import actions as accounts
-from micro_projects.community.people import queries as people
-from micro_projects.community.people.activation import actions as activation
-from micro_projects.disclosure.facts.own_parts import mark_person_name
-from micro_projects.execution.firms import actions as firms
-from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.firms.rules import LOCAL_PREFIX, Registration, is_credit_code
-from micro_projects.execution.firms.speaker_actions import WORKS_ELSEWHERE
-from micro_projects.execution.procurement import actions as procurement
-from micro_projects.execution.procurement.tie_queries import require_untied
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
+from micro_projects.execution.contractors import actions as contractor_actions
+from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.representative_actions import WORKS_ELSEWHERE
+from micro_projects.execution.contractors.rules import LOCAL_PREFIX, Registration, is_credit_code
+from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import refusals
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.providers import queries, rules
@@ -61,7 +61,7 @@ def invite_provider(
     office = require_found(next(iter(offices), None), NOT_ALLOWED)
     permit(by, "project.invite_provider", office.place_id, office.path)
     if social and not details.credit_code:
-        digest = people.vault().index("provider", f"{office.path}{details.name}").hex()
+        digest = people_queries.vault().index("provider", f"{office.path}{details.name}").hex()
         details = replace(details, credit_code=LOCAL_PREFIX + digest[:12].upper())
     else:
         require(is_credit_code(details.credit_code), refusals.WRONG_CREDIT_CODE)
@@ -69,16 +69,16 @@ def invite_provider(
         not db.session.scalar(select(Contractor.id).filter_by(credit_code=details.credit_code)),
         rules.REGISTERED,
     )
-    person = accounts.add_person(by, contact, now)
-    accounts.add_role_holding(
+    person = people_actions.add_person(by, contact, now)
+    people_actions.add_role_holding(
         by, office.place_id, person.id, "contractor", now.astimezone(ZONE).date(), None, now
     )
     contractor = Contractor(
         person_id=person.id, registered_at=now, on_paper=on_paper, kind="social" if social else "company"
     )
-    firms.store_details(contractor, details, now)
+    contractor_actions.store_details(contractor, details, now)
     require_untied(by.id, contractor.id, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.invite_provider", None, now, contractor=contractor.id, place=office.place_id
     )
     return contractor
@@ -89,20 +89,20 @@ def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:
     area = require_found(queries.find_inviting_area(firm), rules.NOT_INVITED)
     permit(by, "project.invite_provider", area.id, area.path)
     # Whoever holds the code can act as the provider, so the limits on changing its representative apply.
-    require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
+    require_found(contractor_queries.office_for(by, firm), WORKS_ELSEWHERE)
     require_untied(by.id, firm.id, now)
-    codes = activation.generate_codes([firm.person_id])
-    activation.put_in_force(by, area.id, codes, now)
+    codes = activation_actions.generate_codes([firm.person_id])
+    activation_actions.put_in_force(by, area.id, codes, now)
     return codes[firm.person_id]
 
 
 def set_on_paper(by: Actor, firm: Contractor, allowed: bool, now: datetime) -> None:
     """Allow or stop the entry of a provider's paper documents by staff, and notify it."""
-    office = require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
+    office = require_found(contractor_queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.set_on_paper", office.place_id, office.path)
     require_untied(by.id, firm.id, now)
     firm.on_paper = allowed
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "project.set_on_paper", None, now, contractor=firm.id, place=office.place_id, allowed=allowed
     )
     message = build_message(ON_PAPER[allowed], firm=firm.name)
@@ -121,7 +121,7 @@ def enter_paper(
             project_id=project.id, contractor_id=firm.id, kind=kind, file_id=scan.id, by_id=by.id, at=now
         )
     )
-    journal.write_audit_entry(by, "project.enter_paper", project.ref, now, contractor=firm.id, kind=kind)
+    audit_trail.write_audit_entry(by, "project.enter_paper", project.ref, now, contractor=firm.id, kind=kind)
     message = build_message(
         ENTERED,
         code=project.code,
@@ -130,7 +130,7 @@ def enter_paper(
         paper=build_message(rules.PAPERS[kind]),
     )
     inbox.send_notification([firm.person_id], message, f"{url(project)}/delivery", now)
-    facts = {"clerk": mark_person_name(people.names([by.id])[by.id]), "document": scan.sha256.hex()}
+    facts = {"clerk": mark_person_name(people_queries.names([by.id])[by.id]), "document": scan.sha256.hex()}
     disclose(project, "paper_entered", message, now, facts)
 
 
@@ -146,6 +146,6 @@ def enter_quotation(
 ) -> None:
     """Enter a paper quotation. Staff see its price, so this is refused where several bidders must compete."""
     enter_paper(by, project, firm, "quote", file_id, now)
-    invitation = procurement.validate_quotation(project, firm, amount, days, now)
+    invitation = procurement_actions.validate_quotation(project, firm, amount, days, now)
     require(invitation.method == "single", rules.MUST_BE_SEALED)
-    procurement.seal_quotation(by, project, invitation, firm, amount, days, text, now)
+    procurement_actions.seal_quotation(by, project, invitation, firm, amount, days, text, now)

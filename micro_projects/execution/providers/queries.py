@@ -9,10 +9,10 @@ from typing import Any
 from sqlalchemy import exists, select
 
 from micro_projects.community.files.models import File
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places.models import Place
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.extensions import db
@@ -38,7 +38,9 @@ def has_paper(project_id: int, kind: str, by_id: int) -> bool:
 
 def list_paper_bidders(project: Project, now: datetime) -> Sequence[Contractor]:
     """Return the providers of the project's area whose quotations staff may enter, by name."""
-    representatives = [holder.person_id for holder in people.holders(project.path, now, ("contractor",))]
+    representatives = [
+        holder.person_id for holder in people_queries.holders(project.path, now, ("contractor",))
+    ]
     query = select(Contractor).where(Contractor.on_paper, Contractor.person_id.in_(representatives))
     return db.session.scalars(query.order_by(Contractor.name)).all()
 

@@ -13,16 +13,13 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people.activation.rules import LIFE
-from micro_projects.execution.bank.accounts import actions as bank_accounts
-from micro_projects.execution.bank.accounts.seals import AccountDetails
+from micro_projects.execution.bank.accounts import actions as account_actions
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.forms import Account
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import award_queries, parties
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import (
-    attach_project_file,
-    handle_project_form,
-)
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.providers import actions, forms, queries, rules
 from micro_projects.kernel.base32 import grouped
 from micro_projects.kernel.money import ZERO
@@ -89,7 +86,7 @@ def set_on_paper(credit_code: str) -> Any:
 @allow("project.enter_paper")
 def enter_quotation(code: str) -> Any:
     """Show and handle the form for a quotation received on paper."""
-    project, form = projects.project(code), forms.PaperQuote()
+    project, form = project_queries.project(code), forms.PaperQuote()
     form.provider.choices = [
         SelectChoice(bidder.credit_code, bidder.name) for bidder in queries.list_paper_bidders(project, now())
     ]
@@ -119,13 +116,13 @@ def enter_quotation(code: str) -> Any:
 @allow("project.enter_account")
 def enter_payee_account(code: str) -> Any:
     """Show and handle the bank account form for a reimbursement or a provider that works on paper."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     form = Account(holder=parties.get_represented_contractor(get_actor(), project).name)
 
     def save_account(at: datetime) -> None:
         """Store the account for finance to verify."""
         details = AccountDetails(form.number.data, form.bank.data, form.bank_code.data or "")
-        bank_accounts.enter_project_account(get_actor(), project, form.holder.data, details, at)
+        account_actions.enter_project_account(get_actor(), project, form.holder.data, details, at)
 
     return handle_project_form(
         project,

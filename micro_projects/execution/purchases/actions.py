@@ -10,43 +10,43 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.files.exif import ExifData
-from micro_projects.community.files.preparing import StoredUpload
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.household_queries import with_households
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.execution.acceptance import actions as acceptances
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance.actions import HandOver
 from micro_projects.execution.acceptance.rules import RECEIPTS
-from micro_projects.execution.contracts import actions as contracts
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import STAFF_PREFIX
+from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.template import PlannedMilestone
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.firms.rules import STAFF_PREFIX
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.kinds.rules import DeliveredItem, Feedback, may_purchase
-from micro_projects.execution.milestones import actions as milestones
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments import actions as payments
-from micro_projects.execution.payments.invoicing import normalize_number
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments.invoice_numbers import normalize_number
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.actions import require_not_suspended
-from micro_projects.execution.project import award_queries, parties, refusals, waiting
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import award_queries, parties, refusals, task_actions
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose, to_date_argument
+from micro_projects.execution.project.disclosure_actions import disclose, to_date_argument
 from micro_projects.execution.project.machine import MACHINE, PAYMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.purchases import queries, rules
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.purchases.rules import Receipt
-from micro_projects.execution.settlement import actions as settlements
+from micro_projects.execution.services_and_goods.rules import DeliveredItem, Feedback, may_purchase
+from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -76,7 +76,7 @@ class Purchase:
 def can_purchase(project: Project) -> bool:
     """Return whether the project is small enough, contributions included, and no quotations have been invited."""
     return project.state == "funded" and may_purchase(
-        project.paperwork, ledger.balance(project.id, "committed"), get_ruleset(project)
+        project.paperwork, funds_queries.balance(project.id, "committed"), get_ruleset(project)
     )
 
 
@@ -86,10 +86,10 @@ def announce_date(by: Actor, project: Project, day: date, now: datetime) -> None
     require(can_purchase(project), rules.NOT_SMALL)
     require(day >= now.astimezone(ZONE).date(), rules.DATE_PASSED)
     project.planned_on = day
-    waiting.complete_task(project, "purchase", now)
-    due = places.due_after(waiting.end_of(day), get_ruleset(project).procure_days)
-    waiting.open_task(project, "purchase", "worker", now, due=due)
-    journal.write_audit_entry(by, "project.announce_date", project.ref, now)
+    task_actions.complete_task(project, "purchase", now)
+    due = place_queries.due_after(task_actions.end_of(day), get_ruleset(project).procure_days)
+    task_actions.open_task(project, "purchase", "worker", now, due=due)
+    audit_trail.write_audit_entry(by, "project.announce_date", project.ref, now)
     message = build_message(ANNOUNCED, code=project.code, title=project.title, day=to_date_argument(day))
     inbox.send_notification(parties.supervisors(project), message, url(project), now)
     disclose(project, "date_announced", message, now, {"planned_on": day.isoformat()})
@@ -105,14 +105,14 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
     parties.require_no_open_termination(project)
     require(parties.supervisors(project) - with_households([by.id]), rules.NO_SUPERVISOR)
     project.purchase = purchase.method
-    waiting.complete_task(project, "procure", now)
+    task_actions.complete_task(project, "procure", now)
     db.session.flush()
     milestone = _open_contract(by, project, purchase, now)
     for photo, metadata in purchase.photos:
         evidence_actions.add(by, project, milestone, photo, project.title, metadata, False, now)
-    milestones.deliver(by, project, milestone, purchase.text, now, purchase.lines)
+    milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
     claim_receipts(by, project, purchase.receipts, now)
-    acceptances.request_acceptance(by, project, purchase.text, now, feedback=purchase.feedback)
+    acceptance_actions.request_acceptance(by, project, purchase.text, now, feedback=purchase.feedback)
 
 
 def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetime) -> Milestone:
@@ -122,7 +122,7 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         project_id=project.id,
         contractor_id=_get_payee(by, now).id,
         number=f"{project.code}-BX",
-        amount=ledger.balance(project.id, "committed"),
+        amount=funds_queries.balance(project.id, "committed"),
         advance=ZERO,
         retention=0,
         penalty=0,
@@ -133,19 +133,21 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         by_id=by.id,
         at=now,
     )
-    check_deadline = places.due_after(now, ruleset.inspect_days + ruleset.accept_days).astimezone(ZONE).date()
+    check_deadline = (
+        place_queries.due_after(now, ruleset.inspect_days + ruleset.accept_days).astimezone(ZONE).date()
+    )
     part = PlannedMilestone(RECEIPTS, MILESTONE_EVIDENCE, 100, contract.amount, check_deadline)
-    contracts.store_contract(by, project, contract, [part], "purchase", now)
+    contract_actions.store_contract(by, project, contract, [part], "purchase", now)
     apply_transition(project, MACHINE, "start", by=by, at=now)
-    return projects.milestone_of(contract.id, 1)
+    return project_queries.milestone_of(contract.id, 1)
 
 
 def _get_payee(by: Actor, now: datetime) -> Contractor:
     """Return the staff member's payee record, creating it on their first purchase."""
     payee = award_queries.contractor_of(by.id)
     if payee is None:
-        code = STAFF_PREFIX + people.vault().index("payee", str(by.id)).hex()[:12].upper()
-        name = people.names([by.id])[by.id]
+        code = STAFF_PREFIX + people_queries.vault().index("payee", str(by.id)).hex()[:12].upper()
+        name = people_queries.names([by.id])[by.id]
         payee = Contractor(
             person_id=by.id,
             kind="staff",
@@ -168,23 +170,23 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     permit(by, "project.claim_receipts", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
     contract, earlier = parties.require_contractor(by, project), queries.find_claim(project.id)
-    require(earlier is None or earlier.state in projects.VOID_PAYMENTS, rules.CLAIMED)
+    require(earlier is None or earlier.state in project_queries.VOID_PAYMENTS, rules.CLAIMED)
     _validate_receipts(project, receipts, now)
-    number = projects.next_number(PaymentRequest, project.id)
+    number = project_queries.next_number(PaymentRequest, project.id)
     payee = db.session.get_one(Contractor, contract.contractor_id)
     claim = PaymentRequest(
         project_id=project.id,
         contract_id=contract.id,
         number=number,
         kind="milestone",
-        milestone_id=projects.milestone_of(contract.id, 1).id,
+        milestone_id=project_queries.milestone_of(contract.id, 1).id,
         amount=Money.sum(receipt_entry.amount for receipt_entry in receipts),
         withheld=ZERO,
         invoice_number=f"{contract.number}{number}",
         invoice_issuer=payee.credit_code,
         requested_by=by.id,
         requested_at=now,
-        due_at=places.due_after(now, get_ruleset(project).pay_days),
+        due_at=place_queries.due_after(now, get_ruleset(project).pay_days),
         state=PAYMENT.start,
         state_since=now,
     )
@@ -193,11 +195,13 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     for row, entered in enumerate(receipts, 1):
         receipt = entered._replace(number=normalize_number(entered.number))
         if earlier_use := queries.find_earlier_use(receipt):
-            raise Refused(rules.RECEIPT_USED, row=row, code=projects.by_id(earlier_use.project_id).code)
+            raise Refused(
+                rules.RECEIPT_USED, row=row, code=project_queries.by_id(earlier_use.project_id).code
+            )
         db.session.add(PurchaseReceipt(project_id=project.id, payment_id=claim.id, **receipt._asdict()))
         db.session.flush()
-    waiting.complete_task(project, "claim_receipts", now)
-    payments.forward_request(by, project, claim, now)
+    task_actions.complete_task(project, "claim_receipts", now)
+    payment_actions.forward_request(by, project, claim, now)
     _disclose_receipts(project, claim, payee, now)
     return claim
 
@@ -212,7 +216,7 @@ def _validate_receipts(project: Project, receipts: Sequence[Receipt], now: datet
         )
     total, limit = (
         Money.sum(receipt_entry.amount for receipt_entry in receipts),
-        ledger.balance(project.id, "contracted"),
+        funds_queries.balance(project.id, "contracted"),
     )
     require(total <= limit, rules.OVER_LIMIT, total=total, limit=limit)
     require(total == limit or not claims.is_over(project), rules.NOT_AS_SETTLED, total=total, limit=limit)
@@ -242,13 +246,13 @@ def accept_purchase(by: Actor, project: Project, hand_over: HandOver, now: datet
     """Verify what the supervisor passed and its receipts, then accept the project and post notice E3."""
     permit(by, "project.accept", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
-    milestone = projects.milestone(project.id, 1)
+    milestone = project_queries.milestone(project.id, 1)
     if milestone.state == "inspected":
-        milestones.mark_verified(by, project, milestone, "", now)
-    acceptances.accept(by, project, hand_over, now)
+        milestone_actions.mark_verified(by, project, milestone, "", now)
+    acceptance_actions.accept(by, project, hand_over, now)
     claim = queries.find_claim(project.id)
     if claim is not None and claim.state == "requested":
-        payments.verify_payment(by, project, claim, now)
+        payment_actions.verify_payment(by, project, claim, now)
 
 
 def settle_purchase(by: Actor, project: Project, text: str, now: datetime) -> None:
@@ -256,6 +260,6 @@ def settle_purchase(by: Actor, project: Project, text: str, now: datetime) -> No
     permit(by, "project.settle", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
     claim = queries.find_claim(project.id)
-    if claim is not None and claim.state in projects.OPEN_PAYMENTS:
-        payments.release_payment(by, project, claim, now)
-    settlements.settle(by, project, text, now)
+    if claim is not None and claim.state in project_queries.OPEN_PAYMENTS:
+        payment_actions.release_payment(by, project, claim, now)
+    settlement_actions.settle(by, project, text, now)

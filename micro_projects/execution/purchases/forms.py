@@ -17,9 +17,15 @@ from wtforms import (
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.forms import UploadField
-from micro_projects.execution.kinds.forms import MAX_ROWS, DeliverLines, FeedbackFields, Row, pad_rows
 from micro_projects.execution.project.forms import EvidenceField
 from micro_projects.execution.purchases.rules import METHODS
+from micro_projects.execution.services_and_goods.forms import (
+    MAX_ROWS,
+    DeliverLines,
+    FeedbackFields,
+    Row,
+    pad_rows,
+)
 from micro_projects.web.forms import (
     Form,
     MoneyField,

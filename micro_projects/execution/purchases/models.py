@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import append_only
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -29,10 +29,10 @@ class PurchaseReceipt(Base):
     amount: Mapped[Money]
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"))
     seller_told: Mapped[str] = column_property(
-        telling.redact_column(seller, "project", project_id, "project.receipts", "said")
+        redacted_columns.redact_column(seller, "project", project_id, "project.receipts", "said")
     )
     title_told: Mapped[str] = column_property(
-        telling.redact_column(title, "project", project_id, "project.receipts", "said")
+        redacted_columns.redact_column(title, "project", project_id, "project.receipts", "said")
     )
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.files.models import File
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.purchases.rules import Receipt, is_same_seller
 from micro_projects.extensions import db
@@ -32,7 +32,7 @@ def _list_claimed(condition: ColumnElement[bool]) -> list[tuple[PurchaseReceipt,
         select(PurchaseReceipt, File.sha256, PaymentRequest)
         .join(File, File.id == PurchaseReceipt.file_id)
         .join(PaymentRequest, PaymentRequest.id == PurchaseReceipt.payment_id)
-        .where(condition, PaymentRequest.state.not_in(projects.VOID_PAYMENTS))
+        .where(condition, PaymentRequest.state.not_in(project_queries.VOID_PAYMENTS))
     )
     return [(receipt, digest, claim) for receipt, digest, claim in db.session.execute(query)]
 
@@ -67,7 +67,7 @@ def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
         .where(
             PaymentRequest.invoice_number == receipt.number,
-            PaymentRequest.state.not_in(projects.VOID_PAYMENTS),
+            PaymentRequest.state.not_in(project_queries.VOID_PAYMENTS),
         )
     )
     paid = (

@@ -8,12 +8,12 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.community.files.rules import READERS
-from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.payments import conditions
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import (
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.form_handling import (
     attach_project_file,
     handle_project_form,
     require_project_permission,
@@ -34,7 +34,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("project.announce_date")
 def announce_date(code: str) -> Any:
     """Show and handle the form that announces or moves the day."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     form = forms.AnnounceDate(planned_on=project.planned_on)
     return handle_project_form(
         project,
@@ -51,7 +51,7 @@ def announce_date(code: str) -> Any:
 @allow("project.purchase")
 def record_purchase(code: str) -> Any:
     """Show and handle the one form for what was done, its photos and its receipts."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     require_project_permission(project, "project.purchase")
     require(project.state == "funded", WRONG_STATE)
     require(actions.can_purchase(project), rules.NOT_SMALL)
@@ -91,7 +91,7 @@ def record_purchase(code: str) -> Any:
 @allow("project.claim_receipts")
 def claim_receipts(code: str) -> Any:
     """Show and handle the form for correcting a returned claim, prefilled with its receipts."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     earlier = queries.list_receipts(claim.id)
     rows = [
@@ -146,7 +146,7 @@ def _store_receipts(
 @allow("project.settle")
 def settle_purchase(code: str) -> Any:
     """Show and handle the form with which finance reimburses and settles in one step."""
-    project, form = projects.project(code), Settle(text=_("按核对过的票据报销，余款退回。"))
+    project, form = project_queries.project(code), Settle(text=_("按核对过的票据报销，余款退回。"))
     require_project_permission(project, "project.settle")
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     record_version(claim.id)
@@ -158,7 +158,7 @@ def settle_purchase(code: str) -> Any:
 
     release_conditions = (
         conditions.to_release(project, claim, get_actor(), now())
-        if claim.state in projects.OPEN_PAYMENTS
+        if claim.state in project_queries.OPEN_PAYMENTS
         else []
     )
     return handle_project_form(

@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.payments.conditions import unrequested_amount
-from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
@@ -76,7 +76,9 @@ def _await_reimbursement(project: Project, now: datetime) -> None:
     ruleset = get_ruleset(project)
     if settlement_queries.draft(project.id) is None:
         _add_draft(project, parties.contract_in_force(project), now)
-    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, ruleset.settle_days))
+    task_actions.open_task(
+        project, "settle", "finance", now, due=place_queries.due_after(now, ruleset.settle_days)
+    )
     message = build_message(TO_REIMBURSE, code=project.code, title=project.title)
     disclose(
         project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
@@ -88,10 +90,10 @@ def _resume_draft(project: Project, draft: SettlementDraft, now: datetime) -> No
     deadlines, notify whoever must respond and publish that.
     """
     days = get_ruleset(project).settle_days
-    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
+    task_actions.open_task(project, "settle", "finance", now, due=place_queries.due_after(now, days))
     if draft.state in rules.TURNS:
-        draft.due_at = places.due_after(now, rules.reply_days(days))
-        waiting.open_task(project, *rules.TURNS[draft.state], now, due=draft.due_at)
+        draft.due_at = place_queries.due_after(now, rules.reply_days(days))
+        task_actions.open_task(project, *rules.TURNS[draft.state], now, due=draft.due_at)
     if draft.state in rules.SILENT:
         representative_id = award_queries.get_representative_id(
             parties.contract_in_force(project).contractor_id
@@ -109,13 +111,13 @@ def _resume_draft(project: Project, draft: SettlementDraft, now: datetime) -> No
 def draft_missing(now: datetime) -> None:
     """Draft final accounts for projects that entered settlement before drafts were introduced."""
     for project in settlement_queries.undrafted():
-        waiting.complete_task(project, "settle", now)
+        task_actions.complete_task(project, "settle", now)
         _create_and_publish_draft(project, now)
 
 
 def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
     """Store the draft final account and return the deadline for replies and remaining claims."""
-    due = places.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
+    due = place_queries.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
     draft = SettlementDraft(
         project_id=project.id,
         contract_id=contract.id,
@@ -132,8 +134,8 @@ def _create_and_publish_draft(project: Project, now: datetime) -> None:
     """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
     contract, days = parties.contract_in_force(project), get_ruleset(project).settle_days
     due = _add_draft(project, contract, now)
-    waiting.open_task(project, "reply_account", "contractor", now, due=due)
-    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
+    task_actions.open_task(project, "reply_account", "contractor", now, due=due)
+    task_actions.open_task(project, "settle", "finance", now, due=place_queries.due_after(now, days))
     representative_id = award_queries.get_representative_id(contract.contractor_id)
     message = build_message(ACCOUNT_DRAFTED, title=project.title, at=due)
     inbox.send_notification([representative_id], message, f"/projects/{project.code}/account", now)
@@ -186,7 +188,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     for condition in conditions(project, late_penalty.stands, draft, now):
         require(condition.met, condition.refusal, **condition.facts)
     apply_transition(project, MACHINE, "settle", by=by, at=now)
-    waiting.complete_all_tasks(project, now)
+    task_actions.complete_all_tasks(project, now)
     if draft.state in rules.SILENT:
         step = "reimburse" if project.purchase else "stand"
         apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
@@ -243,9 +245,9 @@ def _close_final_account(
     open_claims = claims.get_overdue_claims(project, now)
     reserved = claims.kept_under_contract(project, Money.sum(open_claims.values()))
     penalty = _deduct_penalty(by, project, late_penalty, reserved, now)
-    balances = ledger.balances(project.id)
+    balances = funds_queries.balances(project.id)
     remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - reserved
-    funds.settle(
+    project_actions.settle(
         by, project.subject, build_message(REMAINDER, **params, remainder=remainder), None, now, reserved
     )
     settlement = Settlement(
@@ -256,12 +258,12 @@ def _close_final_account(
             for earlier_contract in queries.contracts(project.id)
             if earlier_contract.ended_at
         ),
-        supplements=ledger.total(project.id, "supplement") - ledger.total(project.id, "reduce"),
+        supplements=funds_queries.total(project.id, "supplement") - funds_queries.total(project.id, "reduce"),
         paid=balances.get("paid", ZERO),
         retention=balances.get("retention", ZERO),
         penalty=penalty,
         owed=reserved,
-        remainder=ledger.total(project.id, "settle"),
+        remainder=funds_queries.total(project.id, "settle"),
         text=text,
         by_id=by.id,
         at=now,
@@ -298,12 +300,14 @@ def _deduct_penalty(
     by: Actor, project: Project, late_penalty: Penalty, reserved: Money, now: datetime
 ) -> Money:
     """Post the late penalty to the pool, up to the contract balance not `reserved` for contractors, and return it."""
-    amount = min(late_penalty.stands, ledger.balance(project.id, "contracted") - reserved)
+    amount = min(late_penalty.stands, funds_queries.balance(project.id, "contracted") - reserved)
     if amount:
         message = build_message(
             PENALTY, code=project.code, title=project.title, days=late_penalty.delay.days, amount=amount
         )
-        funds.penalize(by, project.subject, amount, message, {"days_late": late_penalty.delay.days}, now)
+        project_actions.penalize(
+            by, project.subject, amount, message, {"days_late": late_penalty.delay.days}, now
+        )
     return amount
 
 
@@ -330,7 +334,7 @@ def _post_settlement_notice(
                 "number": posting.number,
                 "to": posting.debit,
             }
-            for posting in ledger.all_of(project.id)
+            for posting in funds_queries.all_of(project.id)
         ],
         "remainder": settlement.remainder.fen,
         "retention": settlement.retention.fen,
@@ -364,10 +368,10 @@ def open_claim_tasks(project: Project, sums: Mapping[int, Money], now: datetime)
 
 def close_claim_tasks(project: Project, contract: Contract, now: datetime) -> None:
     """Close a contract's tasks to claim payment, including those to request reversed payments again."""
-    waiting.complete_task(project, "ask_rest", now, contract.id)
+    task_actions.complete_task(project, "ask_rest", now, contract.id)
     for payment in queries.payments(project.id):
         if payment.contract_id == contract.id and payment.state == "reversed" and payment.kind not in KEPT:
-            waiting.complete_task(project, "request_again", now, payment.id)
+            task_actions.complete_task(project, "request_again", now, payment.id)
 
 
 def open_claim_task(
@@ -377,10 +381,10 @@ def open_claim_task(
 
     Does nothing if the amount is zero or the task is already open.
     """
-    if not sum_ or waiting.is_open(project, "ask_rest", contract.id):
+    if not sum_ or task_actions.is_open(project, "ask_rest", contract.id):
         return
     due = now + timedelta(days=get_ruleset(project).pay_days)
-    waiting.open_task(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
+    task_actions.open_task(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
     if letter:
         message = build_message(letter, title=project.title, amount=sum_, at=due)
         inbox.send_notification(

@@ -11,17 +11,17 @@ from typing import Any
 
 from sqlalchemy import Select, select
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.imported.queries import find_paid_before
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.project.task_actions import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -92,7 +92,7 @@ def kept_under_contract(project: Project, owed_: Money) -> Money:
     """Return how much of the amount `owed_` to contractors the project can reserve: at most its unpaid contract
     balance in the ledger.
     """
-    return min(owed_, ledger.balance(project.id, "contracted"))
+    return min(owed_, funds_queries.balance(project.id, "contracted"))
 
 
 def _get_claim_deadline(project: Project, contract: Contract, now: datetime) -> datetime:
@@ -115,7 +115,7 @@ def _get_claim_deadline(project: Project, contract: Contract, now: datetime) -> 
 
 def asked_until(project: Project, carried_at: datetime) -> datetime:
     """Return the deadline for claiming verified work after a termination motion was carried at `carried_at`."""
-    return places.due_after(carried_at, get_ruleset(project).vary_days)
+    return place_queries.due_after(carried_at, get_ruleset(project).vary_days)
 
 
 def _get_task_deadlines(project: Project) -> dict[int, datetime]:

@@ -6,9 +6,9 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, UniqueConstraint, exists, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState
+from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
@@ -71,7 +71,7 @@ class SettlementDraft(HasState, Base):
     """The day of the joint meeting."""
     decision: Mapped[str | None]
     insisted_told: Mapped[str | None] = column_property(
-        telling.redact_column(insisted, "project", project_id, "project.account_reply", "said")
+        redacted_columns.redact_column(insisted, "project", project_id, "project.account_reply", "said")
     )
 
 
@@ -91,10 +91,10 @@ class SettlementPoint(Base):
     text: Mapped[str] = mapped_column()
     answer: Mapped[str | None]
     text_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             text,
             "project",
-            telling.select_by_id(SettlementDraft.project_id, draft_id),
+            redacted_columns.select_by_id(SettlementDraft.project_id, draft_id),
             "project.account_reply",
             "said",
         )
@@ -119,7 +119,9 @@ class PenaltyWaiver(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(reason, "project", project_id, "project.penalty_waived", "facts", at=at)
+        redacted_columns.redact_column(
+            reason, "project", project_id, "project.penalty_waived", "facts", at=at
+        )
     )
 
 
@@ -174,19 +176,19 @@ class Termination(Base):
     reclaim_due_at: Mapped[datetime | None]
     reclaimed_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             reason, "project", project_id, "project.termination_proposed", "facts", at=proposed_at
         )
     )
     heard_told: Mapped[str | None] = column_property(
-        telling.redact_column(heard, "project", project_id, "project.firm_heard", "said")
+        redacted_columns.redact_column(heard, "project", project_id, "project.firm_heard", "said")
     )
 
 
 def reason_withheld(words: Any, project_id: Any) -> ColumnElement[bool]:
     """Return a SQL condition that `words` repeats a termination reason that has been redacted."""
     same = exists().where(Termination.project_id == project_id, Termination.reason == words)
-    return same.where(Termination.reason_told == telling.WITHHELD).correlate_except(Termination)
+    return same.where(Termination.reason_told == redacted_columns.WITHHELD).correlate_except(Termination)
 
 
 class RepairOrder(Base):
@@ -211,7 +213,7 @@ class RepairOrder(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(reason, "project", project_id, "project.mending", "facts", at=at)
+        redacted_columns.redact_column(reason, "project", project_id, "project.mending", "facts", at=at)
     )
 
 

@@ -14,8 +14,7 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.rules import earned_advance
-from micro_projects.execution.settlement import actions as settlement_actions
-from micro_projects.execution.settlement import claims
+from micro_projects.execution.settlement import actions, claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.execution.settlement.queries import EarlierContractWork, PaymentPlanTotals, Penalty
@@ -206,5 +205,5 @@ def describe_conditions(
             else translate_refusal(condition.refusal, dict(condition.facts))[0],
             condition.met,
         )
-        for condition in settlement_actions.conditions(project, account.late.stands, draft, now)
+        for condition in actions.conditions(project, account.late.stands, draft, now)
     ]

@@ -8,19 +8,19 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, Select, exists, func, select
 
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.kinds.models import DeliveryLine
 from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.mistaken_payments import not_owed
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause, select_milestone_value
+from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.models import (
     PenaltyWaiver,

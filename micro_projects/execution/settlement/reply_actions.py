@@ -6,17 +6,17 @@ from collections.abc import Iterable, Mapping
 from datetime import date, datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.facts.own_parts import mark_user_text
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
+from micro_projects.execution.project import award_queries, hook_queries, parties, refusals, task_actions
 from micro_projects.execution.project.actions import get_ruleset
-from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     ACCOUNT_ANSWERED,
@@ -26,8 +26,7 @@ from micro_projects.execution.project.notifications import (
     PENALTY_WAIVED,
 )
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
-from micro_projects.execution.settlement import claims, rules
-from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement import claims, queries, rules
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -77,10 +76,10 @@ def answer(
     `penalty`, if given, is the reduced late penalty.
     """
     permit(by, "project.answer_account", project.place_id, project.path)
-    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     require(by.id != draft.replied_by, refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
-    points = settlement_queries.points(draft.id)
+    points = queries.points(draft.id)
     rules.DRAFT.target(draft.state, "answer")
     require(
         all(answers.get(disputed_point.about, "").strip() for disputed_point in points), rules.EACH_ANSWERED
@@ -123,7 +122,7 @@ def decide(
     Raises `Refused` if `by` has handled the project before or has a conflict of interest.
     """
     permit(by, "project.decide_account", project.place_id, project.path)
-    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
     require(not _has_taken_part(project, draft, by.id), rules.TOOK_PART)
     parties.require_no_conflict_of_interest(by, project)
@@ -161,10 +160,10 @@ def _reduce_penalty(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=new_penalty.fen)
+    audit_trail.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=new_penalty.fen)
     council = (
-        disclosure_hooks.list_council_members(project.place_id)
-        if disclosure_hooks.list_council_members.is_implemented()
+        disclosure_hookspecs.list_council_members(project.place_id)
+        if disclosure_hookspecs.list_council_members.is_implemented()
         else []
     )
     inbox.send_notification(
@@ -197,7 +196,7 @@ def _require_contractor_draft(by: Actor, project: Project, step: str, now: datet
     permit(by, "project.reply_account", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
     parties.require_contractor(by, project)
-    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, step)
     require(now < draft.due_at, rules.TOO_LATE, at=draft.due_at)
     return draft
@@ -213,13 +212,15 @@ def _advance_draft(
     holder: str = "",
     next_task: str = "",
 ) -> None:
-    """Apply a transition to the draft account, open the next task (`next_task`, for `holder`) if any, and publish it."""
+    """Apply a transition to the draft account, open the next task (`next_task`, for `holder`) if any, and publish
+    it.
+    """
     require(project.state == "settling", WRONG_STATE)
     for task in ("reply_account", "answer_account", "decide_account"):
-        waiting.complete_task(project, task, now)
+        task_actions.complete_task(project, task, now)
     if next_task:
-        draft.due_at = places.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
-        waiting.open_task(project, next_task, holder, now, due=draft.due_at)
+        draft.due_at = place_queries.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
+        task_actions.open_task(project, next_task, holder, now, due=draft.due_at)
     apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
     _disclose_review_stage(project, draft, now)
 
@@ -235,7 +236,7 @@ def _disclose_review_stage(project: Project, draft: SettlementDraft, now: dateti
                 "text": mark_user_text(point.text_told if draft.state == "answered" else point.text),
             }
             | ({"answer": point.answer} if point.answer else {})
-            for point in settlement_queries.points(draft.id)
+            for point in queries.points(draft.id)
         ]
     if draft.state == "insisted":
         facts["reason"] = mark_user_text(draft.insisted or "")
@@ -256,14 +257,14 @@ def _has_taken_part(project: Project, draft: SettlementDraft, person_id: int) ->
     """Return whether a person answered the contractor's dispute of the final account or, by the audit trail, has
     ever handled the project.
     """
-    return person_id == draft.answered_by or settlement_queries.took_part(project.id, person_id)
+    return person_id == draft.answered_by or queries.took_part(project.id, person_id)
 
 
 def filter_impartial_ids(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
     """Return those of `person_ids` who may handle a contractor's dispute of the final account: they have no
     conflict of interest and, for the final ruling, have never handled the project.
     """
-    unrecused = set(person_ids) - asked_queries.list_recused_people(project.id)
+    unrecused = set(person_ids) - hook_queries.list_recused_people(project.id)
     return {
         person_id
         for person_id in unrecused
@@ -276,7 +277,7 @@ def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> N
 
     If no one is eligible, all of them and the administrators are asked for another appointee.
     """
-    holders = people.holders(project.path, now, ("officer", "district", "admin"))
+    holders = people_queries.holders(project.path, now, ("officer", "district", "admin"))
     recipients, template = {holder.person_id for holder in holders}, ACCOUNT_NOBODY
     for role in ("officer", "district"):
         if eligible_ids := filter_impartial_ids(
@@ -286,7 +287,7 @@ def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> N
                 eligible_ids,
                 ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED,
             )
-            waiting.hand_to(project, rules.TURNS[draft.state][0], role)
+            task_actions.hand_to(project, rules.TURNS[draft.state][0], role)
             break
     inbox.send_notification(
         recipients,

@@ -9,14 +9,13 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.funds import rules as ledger_rules
+from micro_projects.execution.funds import rules as funds_rules
 from micro_projects.execution.project import page_queries, parties, queries
-from micro_projects.execution.project.answering import handle_project_form, require_project_permission
+from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement import claims, forms, rules
+from micro_projects.execution.settlement import claims, forms, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement import reply_actions as actions
 from micro_projects.execution.settlement.page import account_of
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.access import allow, may
@@ -42,7 +41,9 @@ def account(code: str) -> Any:
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
         firm=parties.acts_for(by, project, page.contractor),
-        stands_aside=lambda: draft and not actions.filter_impartial_ids(project, draft, [get_actor().id]),
+        stands_aside=lambda: (
+            draft and not reply_actions.filter_impartial_ids(project, draft, [get_actor().id])
+        ),
         too_late=project.state == "settling"
         and draft
         and draft.state in rules.SILENT
@@ -50,7 +51,7 @@ def account(code: str) -> Any:
         states=rules.DRAFT_STATES,
         abouts=rules.POINTS,
         hows=rules.DECIDED,
-        accounts=ledger_rules.ACCOUNTS,
+        accounts=funds_rules.ACCOUNTS,
         form=Confirm(),
     )
 
@@ -82,7 +83,7 @@ def agree(code: str) -> Any:
         # Otherwise the command reports why it is not possible.
         if (current_terms := _get_terms_to_agree(project, at))[0] in rules.SILENT:
             require_unchanged(str(current_terms))
-        actions.agree(get_actor(), project, at)
+        reply_actions.agree(get_actor(), project, at)
 
     return handle_project_form(
         project,
@@ -91,7 +92,7 @@ def agree(code: str) -> Any:
         agree_if_unchanged,
         title=_("同意决算草案"),
         states=("settling",),
-        template="execution/account_points.html" if points else "execution/act.html",
+        template="execution/account_points.html" if points else "execution/action_form.html",
         lede=lede,
         label=_("同意"),
         back=_build_account_url(code),
@@ -118,7 +119,7 @@ def dispute(code: str) -> Any:
         project,
         "project.reply_account",
         form,
-        lambda at: actions.dispute(get_actor(), project, form.points(), at),
+        lambda at: reply_actions.dispute(get_actor(), project, form.points(), at),
         title=_("对决算草案有不同意见"),
         states=("settling",),
         lede=_("写明哪里不对、应该是多少。街道逐条答复；没有争议的款照样付。"),
@@ -139,7 +140,7 @@ def answer_account(code: str) -> Any:
     def save_answers(at: Any) -> None:
         """Record the submitted answer to each point that the contractor disputes in the draft final account."""
         answers = {point.about: form[point.about].data or "" for point in points}
-        actions.answer(get_actor(), project, answers, form.penalty.data, at)
+        reply_actions.answer(get_actor(), project, answers, form.penalty.data, at)
 
     return handle_project_form(
         project,
@@ -165,7 +166,7 @@ def insist(code: str) -> Any:
         project,
         "project.reply_account",
         form,
-        lambda at: actions.insist(get_actor(), project, form.text.data or "", at),
+        lambda at: reply_actions.insist(get_actor(), project, form.text.data or "", at),
         title=_("不接受街道的答复"),
         states=("settling",),
         lede=_("由没有经手过这个项目的人召集双方商定，或者裁定。"),
@@ -185,7 +186,7 @@ def decide(code: str) -> Any:
     def save_decision(at: Any) -> None:
         """Record the submitted decision on the disputed final account."""
         met_on = form.met_on.data if form.how.data == "meeting" else None
-        actions.decide(
+        reply_actions.decide(
             get_actor(), project, form.how.data, met_on, form.text.data or "", form.penalty.data, at
         )
 
@@ -214,7 +215,7 @@ def waive_penalty(code: str) -> Any:
         project,
         "project.waive_penalty",
         form,
-        lambda at: actions.waive_penalty(
+        lambda at: reply_actions.waive_penalty(
             get_actor(), project, form.penalty.data or ZERO, form.reason.data or "", at
         ),
         title=_("减免逾期违约金"),

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import date, datetime, time, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import NO_SUCH_LOGIN
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
@@ -44,9 +44,11 @@ def draft(
     today = now.astimezone(ZONE).date()
     is_valid_term = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
     require(is_valid_term, rules.WRONG_TERM)
-    account = require_found(people.account(login), NO_SUCH_LOGIN)
+    account = require_found(people_queries.account(login), NO_SUCH_LOGIN)
     pii.require_no_personal_numbers(name, terms)
-    subject = journal.new_subject("partner", queries.next_code("partner", place, "P"), place.id, place.path)
+    subject = audit_trail.new_subject(
+        "partner", queries.next_code("partner", place, "P"), place.id, place.path
+    )
     partner = Partner(
         id=subject.id,
         subject=subject,
@@ -66,7 +68,7 @@ def draft(
     )
     db.session.add(partner)
     db.session.flush()
-    journal.write_audit_entry(by, "partner.draft", partner.ref, now)
+    audit_trail.write_audit_entry(by, "partner.draft", partner.ref, now)
     notifications.about_partner([partner.person_id], notifications.SIGN, partner, now)
     return partner
 
@@ -174,7 +176,7 @@ def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) 
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "partner.offer", partner.ref, now, offer=row.id)
+    audit_trail.write_audit_entry(by, "partner.offer", partner.ref, now, offer=row.id)
     return row
 
 
@@ -185,4 +187,4 @@ def withdraw_offer(by: Actor, partner: Partner, offer_id: int, now: datetime) ->
     row = db.session.get(PartnerOffer, offer_id)
     is_own = row is not None and row.partner_id == partner.id and row.withdrawn_at is None
     require_found(row if is_own else None, rules.NO_OFFER).withdrawn_at = now
-    journal.write_audit_entry(by, "partner.withdraw_offer", partner.ref, now, offer=offer_id)
+    audit_trail.write_audit_entry(by, "partner.withdraw_offer", partner.ref, now, offer=offer_id)

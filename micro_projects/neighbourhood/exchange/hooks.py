@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.neighbourhood.exchange.models import Need, Partner
@@ -31,7 +31,7 @@ def needs(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 
 BINDINGS = (
-    letter_hooks.describe_subjects.bind("partner", partners),
-    letter_hooks.describe_subjects.bind("need", needs),
+    inbox_hookspecs.describe_subjects.bind("partner", partners),
+    inbox_hookspecs.describe_subjects.bind("need", needs),
 )
 """Included in the bindings of `neighbourhood.hooks`."""

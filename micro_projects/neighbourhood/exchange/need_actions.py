@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import due_after
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import clean_line, clean_paragraphs
+from micro_projects.neighbourhood.deadline_jobs import whole_days
 from micro_projects.neighbourhood.exchange import notifications, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.neighbourhood.exchange.rules import NEED
-from micro_projects.neighbourhood.limits import whole_days
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import entry_of
@@ -47,7 +47,7 @@ def register(
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
     require(queries.count_open_needs(person) < rules.MOST_OPEN, rules.TOO_MANY_NEEDS, most=rules.MOST_OPEN)
-    subject = journal.new_subject("need", queries.next_code("need", place, "N"), place.id, place.path)
+    subject = audit_trail.new_subject("need", queries.next_code("need", place, "N"), place.id, place.path)
     need = Need(
         id=subject.id,
         subject=subject,
@@ -63,7 +63,7 @@ def register(
     db.session.add(need)
     db.session.flush()
     _add_history_entry(need, "register", now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "need.register", need.ref, now, on_behalf_of=person if person != by.id else None
     )
     return need
@@ -73,8 +73,8 @@ def _encrypt_text(person_id: int, text: str) -> bytes | None:
     """Encrypt the text of a resident's need with the key of the person with id `person_id`; return None if they have
     no key.
     """
-    key = people.key_of(person_id)
-    return people.vault().seal(key, WORDS, text) if key else None
+    key = people_queries.key_of(person_id)
+    return people_queries.vault().seal(key, WORDS, text) if key else None
 
 
 def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None, now: datetime) -> None:
@@ -179,7 +179,7 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     permit(by, "need.propose", need.place_id, need.path)
     on_behalf_of = _get_represented_resident(by, need)
     NEED.target(need.state, "propose")
-    cycle = require_found(cycles.find_for_new_proposal(need.place_id, now), rules.NO_CYCLE)
+    cycle = require_found(cycle_queries.find_for_new_proposal(need.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_opened(cycle)
     entry = require_found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
     proposal = proposal_actions.draft(
@@ -224,8 +224,8 @@ def _escalate_unreviewed(by: Actor, need: Need, now: datetime) -> None:
     """Notify the committee, once, that no worker reviewed the need in time."""
     _add_history_entry(need, "overdue", now)
     need.due_at = None
-    journal.write_audit_entry(by, "need.overdue", need.ref, now)
-    recipients = [holder.person_id for holder in people.holders(need.path, now, ["committee"])]
+    audit_trail.write_audit_entry(by, "need.overdue", need.ref, now)
+    recipients = [holder.person_id for holder in people_queries.holders(need.path, now, ["committee"])]
     notifications.about_need(recipients, notifications.UNSEEN, need, now)
 
 

@@ -8,8 +8,8 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import require_assisted_resident
-from micro_projects.community.places import queries as places
+from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
@@ -17,7 +17,7 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.exchange import forms, need_actions, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -32,7 +32,7 @@ from micro_projects.web.transactions import begin_create
 def register_need(place: str) -> Any:
     """Show the form for registering a need."""
     form = forms.Register(resident=request.args.get("resident"))
-    return _render_register_page(places.community(place), form)
+    return _render_register_page(place_queries.community(place), form)
 
 
 def _render_register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
@@ -46,7 +46,7 @@ def _render_register_page(place: Place, form: forms.Register, refused: Refused |
 @allow("need.register")
 def register_need_post(place: str) -> Any:
     """Register a need for the current user, or for the resident being assisted at the counter."""
-    community, form = places.community(place), forms.Register()
+    community, form = place_queries.community(place), forms.Register()
 
     def register(at: datetime) -> Need:
         """Register the need inside the write transaction."""
@@ -130,7 +130,8 @@ def _find_visible_proposal(row: Need, *, can_see_draft: bool) -> Proposal | None
 def _build_forms(
     row: Need, submitted_forms: dict[str, Any], *, is_staff: bool, is_taker: bool, can_reply: bool
 ) -> dict[str, Any]:
-    """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from `submitted_forms`.
+    """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from
+    `submitted_forms`.
 
     The flags say whether the viewer is staff, represents the claiming partner (`is_taker`) or may confirm completion
     (`can_reply`).

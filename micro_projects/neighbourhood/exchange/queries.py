@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import BindParameter, ColumnElement, Select, and_, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
@@ -294,8 +294,8 @@ def load_history(need_id: int) -> Sequence[NeedTurn]:
 
 def decrypt_need_text(need: Need) -> str:
     """Decrypt the text of a need; return an empty string if the resident's key was destroyed."""
-    key = people.key_of(need.person_id) if need.words else None
-    return people.vault().open(key, "need", need.words) if key and need.words else ""
+    key = people_queries.key_of(need.person_id) if need.words else None
+    return people_queries.vault().open(key, "need", need.words) if key and need.words else ""
 
 
 def time_to_propose(

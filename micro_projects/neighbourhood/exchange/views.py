@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
@@ -31,7 +31,7 @@ OVER = ("confirmed", "silent", "proposed")
 @allow("exchange.read")
 def exchange(place: str) -> Any:
     """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
-    community, tab, at = places.community(place), request.args.get("show", ""), now()
+    community, tab, at = place_queries.community(place), request.args.get("show", ""), now()
     states = OVER if tab == "over" else rules.OPEN
     rows = queries.needs(community.id, states, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.need.id)
@@ -79,7 +79,7 @@ def _get_assembly_topic_and_deputy(
 @allow("partner.draft")
 def draft_partner(place: str) -> Any:
     """Show the form for drafting a partner agreement."""
-    return _render_draft_page(places.community(place), forms.Agreement())
+    return _render_draft_page(place_queries.community(place), forms.Agreement())
 
 
 def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
@@ -94,7 +94,7 @@ def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | N
 @allow("partner.draft")
 def draft_partner_post(place: str) -> Any:
     """Create a draft partner agreement."""
-    community, form = places.community(place), forms.Agreement()
+    community, form = place_queries.community(place), forms.Agreement()
     return handle_form(
         form,
         lambda at: actions.draft(

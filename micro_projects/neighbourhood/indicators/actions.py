@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.indicators import rules
@@ -24,7 +24,7 @@ def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> N
     db.session.add_all(
         row for part, cells in counted.items() for row in _build_turnout_rows(round_.id, part, cells)
     )
-    journal.write_audit_entry(by, "round.keep_turnout", round_.ref, now)
+    audit_trail.write_audit_entry(by, "round.keep_turnout", round_.ref, now)
 
 
 def _build_turnout_rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:

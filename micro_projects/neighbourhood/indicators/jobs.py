@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.queries import watch_recent_transitions
+from micro_projects.community.audit_trail.queries import watch_recent_transitions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.indicators import actions, queries
 from micro_projects.neighbourhood.indicators.actions import Counted
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.voting.rounds.models import Round
 
 
@@ -22,12 +22,12 @@ def find_uncounted_rounds(now: datetime) -> Iterator[Due]:
 
 def count(due: Due) -> Counted:
     """Count a round's turnout. Runs before the write transaction, since participation can no longer change."""
-    return queries.turnout(rounds.by_id(int(due.key)))
+    return queries.turnout(round_queries.by_id(int(due.key)))
 
 
 def store_turnout(due: Due, now: datetime, counted: Counted) -> None:
     """Store the counted turnout of the round named by `due`."""
-    actions.keep_turnout(CLOCK_ACTOR, rounds.by_id(int(due.key)), counted, now)
+    actions.keep_turnout(CLOCK_ACTOR, round_queries.by_id(int(due.key)), counted, now)
 
 
 JOB = Job(

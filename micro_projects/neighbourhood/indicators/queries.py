@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, case, func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import IsSubject, SubjectRow
+from micro_projects.community.audit_trail.models import IsSubject, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
@@ -23,10 +23,10 @@ from micro_projects.execution.funds.statement.totals import Totals
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.neighbourhood.duty_lists.models import ServiceRating
 from micro_projects.neighbourhood.indicators import timeliness
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import Cell, Figures, drop_small_samples
-from micro_projects.neighbourhood.lists.models import ServiceRating
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.queries import is_not_hidden
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL

@@ -7,14 +7,14 @@ from datetime import date, datetime
 
 from sqlalchemy import Select, exists, func, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.extensions.rules import posting_deadline
 from micro_projects.disclosure.log.models import Notice, PostingReport
-from micro_projects.disclosure.periods.rules import posting_deadline
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.milestones.plan import SUBMITTED, count_days_late
+from micro_projects.execution.milestones.timeline import SUBMITTED, count_days_late
 from micro_projects.execution.project.models import ProjectTask
 from micro_projects.extensions import db
 
@@ -23,7 +23,7 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
     """Return, by cycle id, whether each paper notice was posted on time. Those not yet due are omitted."""
     results: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids)):
-        in_time = (posted_at or now) < posting_deadline(published_at, places.edition(version))
+        in_time = (posted_at or now) < posting_deadline(published_at, place_queries.edition(version))
         if posted_at or not in_time:
             results[cycle_id].append(in_time)
     return results

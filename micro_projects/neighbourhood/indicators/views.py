@@ -9,7 +9,7 @@ from flask import Response, render_template
 from flask_babel import gettext as _
 
 from micro_projects.community.people.roll.rules import AGE_BANDS
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.neighbourhood.blueprint import bp
@@ -38,7 +38,7 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 @allow("indicators.read")
 def indicators(place: str, year: int) -> Any:
     """Show a community's indicators for a year beside the previous year and the district total."""
-    community = places.community(place)
+    community = place_queries.community(place)
     year_rows = queries.of_year(year, place)
     figures_by_year = {row.year: row.figures for row in year_rows if row.code == place}
     require_found(figures_by_year.get(year), NO_YEAR)
@@ -83,7 +83,7 @@ def compared(year: int) -> Any:
 @allow("indicators.read")
 def indicators_file(place: str) -> Any:
     """Download a community's indicators for all years as CSV."""
-    community: Place = places.community(place)
+    community: Place = place_queries.community(place)
     return _build_csv_response(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
 
 

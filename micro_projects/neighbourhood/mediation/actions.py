@@ -5,19 +5,19 @@ from __future__ import annotations
 import secrets
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.deliberation.council.recusals.finding import close_to
+from micro_projects.deliberation.council.recusals.conflict_detection import close_to
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.neighbourhood.limits import whole_days
+from micro_projects.neighbourhood.deadline_jobs import whole_days
 from micro_projects.neighbourhood.mediation import notifications, queries, rules, sealing
 from micro_projects.neighbourhood.mediation.models import Mediation, MediationLine, MediationPart
 from micro_projects.neighbourhood.mediation.queries import Case
@@ -66,7 +66,7 @@ def request(
     db.session.flush()
     _add_participant(mediation, "party", applicant)
     add_history_entry(mediation, "request", applicant, now, clean_paragraphs(text), code=code)
-    journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", mediation.id), now)
+    audit_trail.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", mediation.id), now)
     if contact:
         _call_mediator(mediation, applicant, contact, now)
     return mediation
@@ -83,7 +83,7 @@ def _call_mediator(mediation: Mediation, applicant: int, contact: str, now: date
     """Record the consent and assign a mediator. Raises `Refused` if the community has none who is free to act."""
     require(clean_paragraphs(contact), rules.SAYS_NOTHING)
     add_history_entry(mediation, "consent", applicant, now, clean_paragraphs(contact))
-    journal.write_audit_entry(UNNAMED, "mediation.consent", Subject("mediation", mediation.id), now)
+    audit_trail.write_audit_entry(UNNAMED, "mediation.consent", Subject("mediation", mediation.id), now)
     mediation.due_at = now + rules.TO_JOIN
     require(_propose_mediator(mediation, now), rules.NO_MEDIATOR)
 
@@ -135,7 +135,7 @@ def _propose_mediator(mediation: Mediation, now: datetime) -> bool:
         for participant in participants
         if participant.part != "mediator"
     }
-    for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
+    for home in {place.id, *(place_id for place_id, _name in people_queries.rolls_of(parties).values())}:
         recused |= close_to(home, parties, now.astimezone(ZONE).date())
     candidates = queries.candidates(place, now)
     notifications.tell(parties, now)
@@ -176,7 +176,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     if not agreed:
         _remove_mediator(case)
         mediation.due_at = now + rules.TO_CHOOSE
-        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
+        audit_trail.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
         _propose_mediator(mediation, now)
         return
     own_part.said = True
@@ -192,7 +192,9 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
     add_history_entry(case.mediation, "recuse", by.id, now)
     if case.mediation.state == "requested":
         case.mediation.due_at = now + rules.TO_JOIN
-        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", case.mediation.id), now)
+        audit_trail.write_audit_entry(
+            UNNAMED, "mediation.change", Subject("mediation", case.mediation.id), now
+        )
     else:
         transition(case.mediation, "change", now, now + rules.TO_CHOOSE)
     _remove_mediator(case)
@@ -216,7 +218,7 @@ def _replace_expired_mediator(mediation: Mediation, now: datetime) -> bool:
         transition(mediation, "change", now, until)
     else:
         mediation.due_at = until
-        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
+        audit_trail.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
     expired.part = "aside"
     db.session.flush()
     _propose_mediator(mediation, now)

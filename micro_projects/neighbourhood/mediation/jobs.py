@@ -7,13 +7,13 @@ from datetime import datetime
 
 from sqlalchemy import exists
 
-from micro_projects.community.journal.waiting import TODAY
+from micro_projects.community.audit_trail.time_placeholders import TODAY
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
-from micro_projects.neighbourhood.limits import build_deadline_job
-from micro_projects.neighbourhood.mediation import actions, legal_actions, queries, rules, talking_actions
+from micro_projects.neighbourhood.deadline_jobs import build_deadline_job
+from micro_projects.neighbourhood.mediation import actions, legal_actions, negotiation_actions, queries, rules
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation
 
 _A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.until_on <= TODAY)
@@ -31,7 +31,7 @@ def replace(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    build_deadline_job("mediation.keep_time", Mediation, talking_actions.handle_deadline),
+    build_deadline_job("mediation.keep_time", Mediation, negotiation_actions.handle_deadline),
     build_deadline_job(
         "legal.keep_time", LegalQuestion, legal_actions.handle_deadline, queries.kept_too_long
     ),

@@ -5,8 +5,8 @@ from __future__ import annotations
 import secrets
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import due_after
 from micro_projects.extensions import db
@@ -38,8 +38,10 @@ def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(UNNAMED, "legal.ask", None, now, place=place.id)
-    notifications.tell((holder.person_id for holder in people.holders(place.path, now, ("counsel",))), now)
+    audit_trail.write_audit_entry(UNNAMED, "legal.ask", None, now, place=place.id)
+    notifications.tell(
+        (holder.person_id for holder in people_queries.holders(place.path, now, ("counsel",))), now
+    )
     return row
 
 
@@ -51,7 +53,7 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
     row.answer = sealing.seal(row.key, {"by": by.id, "text": clean_paragraphs(text)})
     row.answered_at, row.due_at = now, now + rules.FORGOTTEN
-    journal.write_audit_entry(UNNAMED, "legal.answer", None, now, place=place.id)
+    audit_trail.write_audit_entry(UNNAMED, "legal.answer", None, now, place=place.id)
     notifications.tell([sealing.opened(row.key, row.question)["by"]], now)
 
 
@@ -61,12 +63,12 @@ def handle_deadline(by: Actor, row: LegalQuestion, now: datetime) -> None:
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
     if row.answered_at is not None or row.late:
         row.key, row.due_at = None, None
-        journal.write_audit_entry(UNNAMED, "legal.forget", None, now, place=row.place_id)
+        audit_trail.write_audit_entry(UNNAMED, "legal.forget", None, now, place=row.place_id)
         return
     row.late, row.due_at = True, now + rules.FORGOTTEN
     place = db.session.get_one(Place, row.place_id)
-    journal.write_audit_entry(UNNAMED, "legal.overdue", None, now, place=row.place_id)
-    committee = [holder.person_id for holder in people.holders(place.path, now, ("committee",))]
-    counsel = [holder.person_id for holder in people.holders(place.path, now, ("counsel",))]
+    audit_trail.write_audit_entry(UNNAMED, "legal.overdue", None, now, place=row.place_id)
+    committee = [holder.person_id for holder in people_queries.holders(place.path, now, ("committee",))]
+    counsel = [holder.person_id for holder in people_queries.holders(place.path, now, ("counsel",))]
     notifications.remind(committee, place.code, now, counsel=bool(counsel))
     notifications.tell(counsel, now)

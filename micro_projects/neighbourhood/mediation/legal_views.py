@@ -7,8 +7,8 @@ from typing import Any
 
 from flask import url_for
 
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.blueprint import bp
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_create
 @allow("legal.ask")
 def ask_counsel(place: str) -> Any:
     """Show the form for asking the legal counsel a question."""
-    return _render_question_form(places.community(place), forms.Question())
+    return _render_question_form(place_queries.community(place), forms.Question())
 
 
 def _render_question_form(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
@@ -40,7 +40,7 @@ def _render_question_form(place: Place, form: forms.Question, refused: Refused |
 @allow("legal.ask")
 def ask_counsel_post(place: str) -> Any:
     """Submit a question to the legal counsel."""
-    community, form = places.community(place), forms.Question()
+    community, form = place_queries.community(place), forms.Question()
     return handle_form(
         form,
         lambda at: legal_actions.ask(get_actor(), community, form.text.data, at),
@@ -69,7 +69,7 @@ def _render_question_page(token: str, form: forms.Answer, refused: Refused | Non
         asked=question["text"],
         answered=answer.get("text", ""),
         counsel=bool(answer) or queries.counsel_for(question["by"], place, now()),
-        names=people.names([message["by"] for message in (question, answer) if message]),
+        names=people_queries.names([message["by"] for message in (question, answer) if message]),
         by=(question["by"], answer.get("by")),
         form=form if row.answered_at is None and not is_asker else None,
         extra=format_refusal_lines(refused),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
 

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, func, or_, select
 
-from micro_projects.community.journal.waiting import Moment
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.time_placeholders import Moment
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -125,7 +125,7 @@ def load_history(case_: Case) -> list[HistoryEntry]:
     entries: list[tuple[dict[str, Any], datetime]] = [
         (sealing.opened(case_.mediation.key, row.sealed), row.at) for row in rows
     ]
-    names = people.names([entry["by"] for entry, _ in entries if entry["by"]])
+    names = people_queries.names([entry["by"] for entry, _ in entries if entry["by"]])
     return [
         HistoryEntry(
             entry["act"],
@@ -188,7 +188,7 @@ def has_any(person_id: int) -> bool:
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
     """Return the current caseload of each mediator serving the community, by person id."""
-    mediator_ids = {holder.person_id for holder in people.holders(place.path, now, rules.OFFICES)}
+    mediator_ids = {holder.person_id for holder in people_queries.holders(place.path, now, rules.OFFICES)}
     keys = {sealing.hash_person_id(person): person for person in mediator_ids}
     query = (
         select(MediationPart.who, func.count())
@@ -217,14 +217,14 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
     terms = (
         select(RoleHolding.person_id, Place.path)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(RoleHolding.role.in_(rules.OFFICES), people.in_force(now.astimezone(ZONE).date()))
+        .where(RoleHolding.role.in_(rules.OFFICES), people_queries.in_force(now.astimezone(ZONE).date()))
     )
     holdings = {(person, path) for person, path in db.session.execute(terms)} if rows else set()
 
     def is_in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
         """Return whether the mediator still holds a mediating role for the area at `path`."""
         person = sealing.opened(key, part.person)["person"]
-        return any((person, above) in holdings for above in people.list_ancestor_paths(path))
+        return any((person, above) in holdings for above in people_queries.list_ancestor_paths(path))
 
     return [part for part, key, path in rows if not is_in_office(part, key, path)]
 
@@ -265,7 +265,7 @@ def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
 
 def counsel_for(asker: int, place: Place, now: datetime) -> bool:
     """Return whether the community currently has a legal counsel other than `asker`."""
-    return any(one.person_id != asker for one in people.holders(place.path, now, tuple(COUNSEL)))
+    return any(one.person_id != asker for one in people_queries.holders(place.path, now, tuple(COUNSEL)))
 
 
 def kept_too_long(now: Moment) -> ColumnElement[bool]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 
@@ -21,13 +21,13 @@ UNNAMED = Actor(None, "")
 
 def new_key() -> bytes:
     """Return a new wrapped data key for one case."""
-    return people.vault().new_key()
+    return people_queries.vault().new_key()
 
 
 def seal(key: bytes | None, said: dict[str, Any]) -> bytes:
     """Encrypt a dictionary with a case's data key, which must not have been destroyed."""
     assert key is not None, "a case that is forgotten takes no words"
-    return people.vault().seal(key, BOUND, canonical.dump(said).decode())
+    return people_queries.vault().seal(key, BOUND, canonical.dump(said).decode())
 
 
 def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
@@ -36,15 +36,15 @@ def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
     """
     if key is None or sealed is None:
         return {}
-    payload: dict[str, Any] = json.loads(people.vault().open(key, BOUND, sealed))
+    payload: dict[str, Any] = json.loads(people_queries.vault().open(key, BOUND, sealed))
     return payload
 
 
 def hash_person_id(person_id: int) -> bytes:
     """Return the keyed hash of a person id, used to look up their cases."""
-    return people.vault().index(BOUND, str(person_id))
+    return people_queries.vault().index(BOUND, str(person_id))
 
 
 def code_index(code: str) -> bytes:
     """Return the keyed hash of an invitation code, used to look up its mediation."""
-    return people.vault().index(f"{BOUND} code", code)
+    return people_queries.vault().index(f"{BOUND} code", code)

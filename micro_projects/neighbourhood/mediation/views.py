@@ -9,17 +9,16 @@ from typing import Any
 from flask import make_response, render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.people import queries as people
-from micro_projects.community.people.roll.helped import helped, require_assisted_resident
-from micro_projects.community.places import queries as places
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.roll.assisted_resident import helped, require_assisted_resident
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.mediation import actions, forms, queries, rules
-from micro_projects.neighbourhood.mediation import talking_actions as talking
+from micro_projects.neighbourhood.mediation import actions, forms, negotiation_actions, queries, rules
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.web import paging
 from micro_projects.web.access import allow
@@ -42,7 +41,7 @@ def secret_page(template: str, **facts: Any) -> Any:
 @allow("mediation.read_counts")
 def mediation(place: str) -> Any:
     """Show the public introduction to mediation and legal advice, with a community's statistics."""
-    community, until = places.community(place), rules.counted_until(now().astimezone(ZONE))
+    community, until = place_queries.community(place), rules.counted_until(now().astimezone(ZONE))
     counts = queries.counts(community.id, until)
     return render_template(
         "neighbourhood/mediation/counts.html",
@@ -98,14 +97,16 @@ def answer_invitation() -> Any:
 @allow("mediation.request")
 def request_mediation(place: str) -> Any:
     """Show the form for requesting mediation."""
-    return _render_request(places.community(place), forms.Request(resident=request.args.get("resident")))
+    return _render_request(
+        place_queries.community(place), forms.Request(resident=request.args.get("resident"))
+    )
 
 
 @bp.post("/c/<place>/mediation/new")
 @allow("mediation.request")
 def request_mediation_post(place: str) -> Any:
     """Create a mediation request and redirect to the case."""
-    community, form = places.community(place), forms.Request()
+    community, form = place_queries.community(place), forms.Request()
     return handle_form(
         form,
         lambda at, resident: actions.request(
@@ -130,8 +131,8 @@ def request_mediation_post(place: str) -> Any:
 
 def _render_request(place: Place, form: forms.Request, refused: Refused | None = None) -> Any:
     """Render the request form, naming the mediators so that the applicant knows who would read it."""
-    mediators = people.names(
-        [holder.person_id for holder in people.holders(place.path, now(), rules.OFFICES)]
+    mediators = people_queries.names(
+        [holder.person_id for holder in people_queries.holders(place.path, now(), rules.OFFICES)]
     )
     return secret_page(
         "request.html",
@@ -216,8 +217,8 @@ def _handle_case_form(
 
 
 def _handle_yes_no_answer(token: str, record_answer: Callable[[Actor, Case, bool, datetime], None]) -> Any:
-    """Handle a party's yes/no answer in a mediation by calling `record_answer`, unless the proposed mediator or agreement
-    changed since the page was loaded.
+    """Handle a party's yes/no answer in a mediation by calling `record_answer`, unless the proposed mediator or
+    agreement changed since the page was loaded.
     """
 
     def answer_if_unchanged(case: Case, at: datetime) -> None:
@@ -249,7 +250,7 @@ def consent_to_mediator(token: str) -> Any:
 @allow("mediation.speak")
 def record_in_person(token: str) -> Any:
     """Record what the parties told the mediator in person."""
-    return _handle_yes_no_answer(token, talking.record_in_person)
+    return _handle_yes_no_answer(token, negotiation_actions.record_in_person)
 
 
 @bp.post("/mediations/<token>/recuse")
@@ -270,7 +271,7 @@ def say_in_mediation(token: str) -> Any:
     """Post a message to the other participants of a mediation."""
     form = forms.MessageForm()
     return _handle_case_form(
-        token, lambda case, at: talking.say(get_actor(), case, form.text.data, at), form, "say"
+        token, lambda case, at: negotiation_actions.say(get_actor(), case, form.text.data, at), form, "say"
     )
 
 
@@ -281,7 +282,7 @@ def sitting(token: str) -> Any:
     form = forms.MeetingForm(prefix="at-")
     return _handle_case_form(
         token,
-        lambda case, at: talking.say(get_actor(), case, form.text.data, at, sitting=True),
+        lambda case, at: negotiation_actions.say(get_actor(), case, form.text.data, at, sitting=True),
         form,
         "sitting",
     )
@@ -296,7 +297,7 @@ def draft_agreement(token: str) -> Any:
     def save_draft(case: Case, at: datetime) -> None:
         """Save the draft agreement from the form."""
         until: date = form.until.data
-        talking.draft(get_actor(), case, form.text.data, until, at)
+        negotiation_actions.draft(get_actor(), case, form.text.data, until, at)
 
     return _handle_case_form(token, save_draft, form, "draft")
 
@@ -305,7 +306,7 @@ def draft_agreement(token: str) -> Any:
 @allow("mediation.speak")
 def answer_agreement(token: str) -> Any:
     """Sign the draft agreement, or reopen talks."""
-    return _handle_yes_no_answer(token, talking.answer_agreement)
+    return _handle_yes_no_answer(token, negotiation_actions.answer_agreement)
 
 
 @bp.post("/mediations/<token>/kept")
@@ -313,7 +314,7 @@ def answer_agreement(token: str) -> Any:
 def answer_kept(token: str) -> Any:
     """Record whether the current party considers the agreement performed."""
     return _handle_case_form(
-        token, lambda case, at: talking.answer_kept(get_actor(), case, _read_yes_no(), at)
+        token, lambda case, at: negotiation_actions.answer_kept(get_actor(), case, _read_yes_no(), at)
     )
 
 
@@ -321,7 +322,7 @@ def answer_kept(token: str) -> Any:
 @allow("mediation.speak")
 def leave_mediation(token: str) -> Any:
     """Withdraw from a mediation, which ends it."""
-    return _handle_case_form(token, lambda case, at: talking.leave(get_actor(), case, at))
+    return _handle_case_form(token, lambda case, at: negotiation_actions.leave(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/fail")
@@ -330,5 +331,5 @@ def fail_mediation(token: str) -> Any:
     """End a mediation without agreement, as its mediator."""
     form = forms.Failure(prefix="no-")
     return _handle_case_form(
-        token, lambda case, at: talking.fail(get_actor(), case, form.text.data, at), form, "fail"
+        token, lambda case, at: negotiation_actions.fail(get_actor(), case, form.text.data, at), form, "fail"
     )

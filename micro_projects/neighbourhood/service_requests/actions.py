@@ -5,29 +5,29 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.actions import StoredUpload, attach_file
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.models import RollEntry
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.execution.imported import queries as imported
-from micro_projects.execution.project import queries as projects
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.execution.imported import queries as imported_queries
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
+from micro_projects.neighbourhood.service_requests import log_entries, notifications, queries, rules
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, pack_of
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
@@ -107,7 +107,7 @@ def resolve_reporter(
         else _build_resident_actor(resident) or by
     )
     if stranger is None:
-        conduct_actions.require_below_hourly_limit(reporter.id, pack, now)
+        moderation_actions.require_below_hourly_limit(reporter.id, pack, now)
     return ReporterContext(reporter, helper, stranger is None or helper is not None)
 
 
@@ -128,9 +128,9 @@ def record_report(
     entry = add_history_entry(
         made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=is_public
     )
-    conduct_actions.register_contribution("matter", entry.id, reporter.id, made.place_id, now)
+    moderation_actions.register_contribution("matter", entry.id, reporter.id, made.place_id, now)
     on_behalf_of = reporter.id if helper else None
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         helper or reporter, "matter.report", made.ref, now, on_behalf_of=on_behalf_of, kind=made.kind
     )
 
@@ -145,7 +145,7 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
         project, "unsolved", "other", _find_initiator_id(project), None, now
     )
     add_history_entry(service_request, "report", CLOCK_ACTOR, now)
-    journal.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)
+    audit_trail.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)
     _dispatch_by_topic(service_request, now)
     notifications.notify_about_request(
         [service_request.reporter_id], notifications.UNSOLVED, service_request, now
@@ -159,10 +159,10 @@ def _find_initiator_id(project: Project) -> int:
     if (
         project.proposal_id is None or project.author_id is None
     ):  # imported: whoever took it over follows it up
-        confirmed_by = imported.get_by_code(project.code).confirmed_by
+        confirmed_by = imported_queries.get_by_code(project.code).confirmed_by
         assert confirmed_by is not None
         return confirmed_by
-    proposal = proposals.by_id(project.proposal_id)
+    proposal = proposal_queries.by_id(project.proposal_id)
     if proposal.state == "approved" or proposal.copied_from_id is None:
         return project.author_id
     origin = db.session.get_one(ServiceRequest, proposal.copied_from_id)
@@ -191,13 +191,13 @@ def _build_resident_actor(resident: RollEntry | None) -> Actor | None:
     """Return the actor for a roll entry, or None if there is no entry."""
     if resident is None:
         return None
-    return Actor(resident.person_id, people.names([resident.person_id])[resident.person_id])
+    return Actor(resident.person_id, people_queries.names([resident.person_id])[resident.person_id])
 
 
 def _find_warranty_contractor_id(project: Project, now: datetime) -> int | None:
     """Return the id of the contractor whose warranty covers the project today, or None."""
     covered = rules.in_warranty(project.in_use_on, project.retention_until, now.astimezone(ZONE).date())
-    contract = projects.newest_contract(project.id) if covered else None
+    contract = project_queries.newest_contract(project.id) if covered else None
     return contract.contractor_id if contract else None
 
 
@@ -206,7 +206,7 @@ def _register_project_request(
 ) -> ServiceRequest:
     """Allocate a code and insert a service request about a project."""
     code = f"{project.code}-M{queries.next_number(project.id)}"
-    subject = journal.new_subject("matter", code, project.place_id, project.path, project.cycle_id)
+    subject = audit_trail.new_subject("matter", code, project.place_id, project.path, project.cycle_id)
     return register(
         subject,
         now,
@@ -250,4 +250,4 @@ def dispatch(matter: ServiceRequest, office: str, now: datetime) -> None:
     """Assign a new service request to the role `office`, mark it dispatched (派遣) and publish its opening."""
     assign(matter, office, now)
     apply_transition(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)
-    disclosing.opened(matter, now)
+    log_entries.opened(matter, now)

@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select
 
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.rules import HOLDING

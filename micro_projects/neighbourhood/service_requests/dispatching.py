@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import hookspecs as journal_hooks
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.places.queries import due_after
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.conduct.rules import mentions_any_name
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.moderation.rules import mentions_any_name
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.neighbourhood.lists import queries as lists
+from micro_projects.neighbourhood.duty_lists import queries as duty_list_queries
 from micro_projects.neighbourhood.service_requests import notifications, queries, rules
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 
-pack_of = cycles.ruleset_for
+pack_of = cycle_queries.ruleset_for
 
 
 def assign(matter: ServiceRequest, office: str, now: datetime, *, anew: bool = True) -> None:
@@ -94,7 +94,7 @@ def _get_answer_days(service_request: ServiceRequest) -> int:
     """Return the working days allowed for an answer: from the duty list unless dangerous, otherwise from the cycle
     rules.
     """
-    duty = lists.line(service_request.line_id) if service_request.topic != "danger" else None
+    duty = duty_list_queries.line(service_request.line_id) if service_request.topic != "danger" else None
     if duty is not None and duty.days is not None:
         return duty.days
     ruleset = pack_of(service_request)
@@ -112,7 +112,7 @@ def get_recused_ids(
         complaint = queries.get_complaint_text(matter)
         recused |= {person for person, name in names.items() if mentions_any_name(complaint, {name})}
         recused |= (
-            journal_hooks.find_interested_people(matter.about_kind, matter.about_id)
+            audit_trail_hookspecs.find_interested_people(matter.about_kind, matter.about_id)
             if matter.about_id
             else set()
         )

@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_paying, select_year_ids
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -187,7 +187,9 @@ def _select_counter_requests(person_id: int, place_id: int, worker_id: int) -> S
 def _list_request_rows(
     condition: ColumnElement[bool], status_filter: str, before: int, limit: int, include_private: bool = False
 ) -> Sequence[RequestRow]:
-    """Return a page of service requests matching `condition`, blanking non-public report text unless `include_private`."""
+    """Return a page of service requests matching `condition`, blanking non-public report text unless
+    `include_private`.
+    """
     is_report = and_(ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "report")
     query = (
         select(ServiceRequest, ServiceRequestEvent)
@@ -202,7 +204,7 @@ def _list_request_rows(
         .limit(limit)
     )
     rows = [(row[0], row[1]) for row in db.session.execute(query)]
-    hidden = conduct.hidden("matter", [entry.id for _, entry in rows]) if rows else {}
+    hidden = moderation_queries.hidden("matter", [entry.id for _, entry in rows]) if rows else {}
     return [
         RequestRow(
             service_request,

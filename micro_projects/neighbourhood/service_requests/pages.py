@@ -8,27 +8,27 @@ from typing import Any, NamedTuple
 from flask import request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.files import queries as files
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import queries as people
-from micro_projects.community.people.roll.helped import helped
-from micro_projects.community.places import queries as places
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.queries import ModerationStatus
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.roll.assisted_resident import helped
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.queries import ModerationStatus
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.neighbourhood.lists import queries as lists
-from micro_projects.neighbourhood.service_requests import forms, page_queries, queries, rules, visiting
+from micro_projects.neighbourhood.duty_lists import queries as duty_list_queries
+from micro_projects.neighbourhood.problem_reports import available_actions, clusters, positions, timeline
+from micro_projects.neighbourhood.problem_reports import rules as problem_report_rules
+from micro_projects.neighbourhood.problem_reports.forms import CategoryForm
+from micro_projects.neighbourhood.problem_reports.joint_handling_actions import may_change_category
+from micro_projects.neighbourhood.service_requests import forms, guest_reporters, page_queries, queries, rules
 from micro_projects.neighbourhood.service_requests.dispatching import handles
-from micro_projects.neighbourhood.service_requests.handling_actions import is_reported_by_contractor, may_show
+from micro_projects.neighbourhood.service_requests.handler_actions import is_reported_by_contractor, may_show
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
-from micro_projects.neighbourhood.troubles import handling, life, positions, signals
-from micro_projects.neighbourhood.troubles import rules as trouble_rules
-from micro_projects.neighbourhood.troubles.forms import CategoryForm
-from micro_projects.neighbourhood.troubles.joint_actions import may_change_category
 from micro_projects.web.access import may
 from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.formatting import ZONE, get_place_name, last_minute
@@ -69,7 +69,7 @@ def find_acting_reporter(matter: ServiceRequest) -> tuple[Actor | None, Actor | 
     """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
     otherwise (None, None).
     """
-    actor, tracked_reporter = get_actor_or_none(), visiting.get_remembered_reporter()
+    actor, tracked_reporter = get_actor_or_none(), guest_reporters.get_remembered_reporter()
     if actor is None and tracked_reporter is None:
         return None, None
     if actor is not None and (resident := request.values.get("resident")):
@@ -131,7 +131,7 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     neighbours, in_cycle = (
         page_queries.get_merge_count_and_reserve(matter, year) if matter.about_id is None else (0, False)
     )
-    available_forms = handling.build_available_forms(
+    available_forms = available_actions.build_available_forms(
         matter, get_actor_or_none(), rows, handles=viewer.handles, in_cycle=in_cycle
     )
     if viewer.handles:
@@ -154,7 +154,9 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     if can_reply and not own_answer:
         available_forms["reply"] = reply_form(matter, formdata=None)
     if may_change_category(viewer.reporter, matter, rows):
-        available_forms["category"] = CategoryForm(formdata=None, duties=lists.duties(matter.home))
+        available_forms["category"] = CategoryForm(
+            formdata=None, duties=duty_list_queries.duties(matter.home)
+        )
     record_version(queries.get_history_version(rows))
     submitted_name = next((name for name in sent if name in available_forms), "")
     # the base template shows the error and the typed input
@@ -166,15 +168,15 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
         "positions": positions.load_positions(matter)
         if viewer.handles or "part" in available_forms
         else None,
-        "life": life.build_timeline(matter),
-        "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),
-        "steps": list(trouble_rules.STEPS.values()),
-        "step_at": trouble_rules.step_at(matter.state),
+        "life": timeline.build_timeline(matter),
+        "in_charge": clusters.in_charge(matter, now) if matter.kind == "signal" else (),
+        "steps": list(problem_report_rules.STEPS.values()),
+        "step_at": problem_report_rules.step_at(matter.state),
         "sentence": describe_status(matter, mine=viewer.reporter is not None),
         "course": history,
-        "category": lists.line(matter.line_id) if "category" in available_forms else None,
+        "category": duty_list_queries.line(matter.line_id) if "category" in available_forms else None,
         "dangerous": matter.topic == "danger"
-        or any(trouble_rules.suggests_danger(event.words) for event in history[:1]),
+        or any(problem_report_rules.suggests_danger(event.words) for event in history[:1]),
         "look": viewer,
         "own_answer": own_answer,
         "answered": answered,
@@ -183,7 +185,7 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
         "others": others,
         "others_cut": len(others) >= queries.MOST_ALIKE,
         "unseen": has_unreviewed,
-        "code": visiting.code_of(viewer.reporter.id)
+        "code": guest_reporters.code_of(viewer.reporter.id)
         if _acts_for_other_reporter(viewer) and viewer.reporter
         else "",
         "offers": available_forms | {name: form for name, form in sent.items() if name in available_forms},
@@ -199,9 +201,9 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
 def _describe_subject(service_request: ServiceRequest) -> SubjectLink:
     """Return the label and URL of the project or community that the service request concerns."""
     if service_request.about_id is None:
-        place = places.by_id(service_request.place_id)
+        place = place_queries.by_id(service_request.place_id)
         return SubjectLink(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
-    descriptions: dict[int, SubjectLink] = letter_hooks.describe_subjects(
+    descriptions: dict[int, SubjectLink] = inbox_hookspecs.describe_subjects(
         service_request.about_kind, [service_request.about_id]
     )
     return descriptions[service_request.about_id]
@@ -248,9 +250,13 @@ WORDS = {
 def _build_history(service_request: ServiceRequest, rows: Any, viewer: ViewerRoles) -> list[HistoryItem]:
     """Prepare a service request's history entries for display, blanking text and photos the viewer may not see."""
     reporter_entry_ids = [entry.id for entry in rows if entry.act in SAYS and entry.text]
-    statuses = conduct.load_moderation_status({"matter": reporter_entry_ids}) if reporter_entry_ids else {}
-    pictures = files.by_ids(entry.file_id for entry in rows)
-    officials = people.names(
+    statuses = (
+        moderation_queries.load_moderation_status({"matter": reporter_entry_ids})
+        if reporter_entry_ids
+        else {}
+    )
+    pictures = file_queries.by_ids(entry.file_id for entry in rows)
+    officials = people_queries.names(
         [
             event.by_id
             for event in rows

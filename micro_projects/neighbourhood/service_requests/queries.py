@@ -9,17 +9,17 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import ContributionText
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.project import queries as projects
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.rules import ContributionText
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
@@ -31,7 +31,7 @@ from micro_projects.neighbourhood.service_requests.defect_queries import (
 )
 from micro_projects.neighbourhood.service_requests.defect_queries import open_defect_rows as open_defect_rows
 from micro_projects.neighbourhood.service_requests.defect_queries import open_defects as open_defects
-from micro_projects.neighbourhood.service_requests.joining_queries import joinable
+from micro_projects.neighbourhood.service_requests.merge_queries import joinable
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, NO_MATTER, OFFICES
 
@@ -181,13 +181,13 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
 
     `in_grid` means the area is a grid.
     """
-    rows = people.holders(path, now, ("worker", "affairs", "officer", "district"))
+    rows = people_queries.holders(path, now, ("worker", "affairs", "officer", "district"))
     by_office: dict[str, set[int]] = {}
     for holder in rows:
         of_grid = in_grid and holder.path == path and holder.role == "worker"
         by_office.setdefault("grid" if of_grid else holder.role, set()).add(holder.person_id)
     if firm_id is not None:
-        by_office["contractor"] = {projects.get_representative_id(firm_id)}
+        by_office["contractor"] = {project_queries.get_representative_id(firm_id)}
     holders_by_office = {office: frozenset(people_) for office, people_ in by_office.items()}
     return Holders(holders_by_office, {holder.person_id: holder.name for holder in rows})
 
@@ -237,7 +237,7 @@ def photo_only_for() -> ColumnElement[int]:
     moderation hid the report, otherwise NULL.
     """
     beside = (ServiceRequestEvent.matter_id == File.subject_id, ServiceRequestEvent.file_id == File.id)
-    return conduct.author_if_hidden("matter", ServiceRequestEvent.id, *beside)
+    return moderation_queries.author_if_hidden("matter", ServiceRequestEvent.id, *beside)
 
 
 # Queries for the scheduler
@@ -391,7 +391,8 @@ def _select_represented_contractors(person_id: int) -> Select[int]:
 def has_unreviewed_text() -> ColumnElement[bool]:
     """Build the SQL condition that a service request has text that is neither reviewed nor hidden."""
     request_ids = select(ServiceRequestEvent.matter_id).where(
-        ServiceRequestEvent.shown_at.is_(None), ServiceRequestEvent.id.not_in(conduct.hidden_ids("matter"))
+        ServiceRequestEvent.shown_at.is_(None),
+        ServiceRequestEvent.id.not_in(moderation_queries.hidden_ids("matter")),
     )
     return ServiceRequest.id.in_(request_ids)  # uncorrelated, so it is evaluated once
 
@@ -401,7 +402,8 @@ def is_not_hidden() -> ColumnElement[bool]:
     merged into it.
     """
     hidden = select(ServiceRequestEvent.matter_id).where(
-        ServiceRequestEvent.id.in_(conduct.hidden_ids("matter")), ServiceRequestEvent.act == "report"
+        ServiceRequestEvent.id.in_(moderation_queries.hidden_ids("matter")),
+        ServiceRequestEvent.act == "report",
     )
     neighbour = get_alias(ServiceRequest, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id, neighbour.id.not_in(hidden))

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.deliberation.conduct import actions as conduct_actions
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.deliberation.moderation import actions as moderation_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.neighbourhood.service_requests import disclosing, queries, rules
+from micro_projects.neighbourhood.service_requests import log_entries, queries, rules
 from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
@@ -39,14 +39,14 @@ def deny(by: Actor, matter: ServiceRequest, text: str, now: datetime, *, helper:
     text = clean_public_text(text)
     is_public = helper is not None or queries.has_account(by.id)
     entry = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=is_public)
-    conduct_actions.register_contribution("matter", entry.id, by.id, matter.place_id, now)
+    moderation_actions.register_contribution("matter", entry.id, by.id, matter.place_id, now)
     if matter.reopened == rules.MOST_REOPENED:
         _close_request(by, helper, matter, "fail", now)
         return
     _transition_request(by, helper, matter, "reopen", now)
     matter.reopened, matter.asked = matter.reopened + 1, 0
     assign(matter, rules.get_office_after_reopening(matter.office, matter.reopened), now)
-    disclosing.reopened(matter, now)
+    log_entries.reopened(matter, now)
 
 
 def _require_reporter(by: Actor, service_request: ServiceRequest, helper: Actor | None) -> None:
@@ -75,4 +75,4 @@ def _close_request(
     _transition_request(by, helper, service_request, act, now)
     service_request.due_at = None
     db.session.flush()
-    disclosing.closed(service_request, now)
+    log_entries.closed(service_request, now)

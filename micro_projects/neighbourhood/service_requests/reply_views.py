@@ -10,11 +10,11 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import (
+    guest_reporters,
     page_queries,
     queries,
     reply_actions,
     rules,
-    visiting,
 )
 from micro_projects.neighbourhood.service_requests.forms import TrackingCodeForm
 from micro_projects.neighbourhood.service_requests.pages import (
@@ -46,11 +46,11 @@ def follow_post() -> Any:
     if not form.validate():
         return render_template("neighbourhood/follow.html", form=form), 422
     try:
-        person = visiting.find_by_tracking_code(form.code.data, request.remote_addr or "")
+        person = guest_reporters.find_by_tracking_code(form.code.data, request.remote_addr or "")
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
         return render_template("neighbourhood/follow.html", form=form), refused.refusal.status
-    visiting.remember_reporter(person)
+    guest_reporters.remember_reporter(person)
     line = page_queries.of_reporter(person, 0, 1)[0]
     return redirect(url_for("neighbourhood.matter", code=line.matter.code), 303)
 
@@ -61,7 +61,7 @@ def leave() -> Any:
     """Forget the tracking code on a shared device; for an anonymous visitor, clear the whole session."""
     if get_actor_or_none() is None:
         return sign_out_and_redirect(url_for("neighbourhood.follow"))
-    visiting.forget_reporter()
+    guest_reporters.forget_reporter()
     return redirect(url_for("neighbourhood.follow"), 303)
 
 
@@ -94,5 +94,5 @@ def reply(code: str) -> Any:
 def _render_request_page(code: str, **context: Any) -> Any:
     """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template(
-        "neighbourhood/matter.html", **build_request_page(queries.by_code(code), now(), **context)
+        "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now(), **context)
     )

@@ -7,23 +7,23 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import require_assisted_resident
-from micro_projects.community.places import queries as places
-from micro_projects.execution.project import queries as projects
+from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
+from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import require
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import (
     actions,
     forms,
+    guest_reporters,
     page_queries,
     queries,
     rules,
-    visiting,
 )
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.pages import build_request_page, list_page
-from micro_projects.proposals.proposal.showing import attempt
+from micro_projects.proposals.proposal.display import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -36,14 +36,16 @@ from micro_projects.web.transactions import begin_create
 @allow("matter.read")
 def matter(code: str) -> Any:
     """Show a service request with its status and history."""
-    return render_template("neighbourhood/matter.html", **build_request_page(queries.by_code(code), now()))
+    return render_template(
+        "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now())
+    )
 
 
 @bp.get("/c/<place>/matters")
 @allow("matter.read")
 def of_place(place: str) -> Any:
     """List a community's service requests with outcome statistics."""
-    community, status_filter = places.community(place), request.args.get("show", "")
+    community, status_filter = place_queries.community(place), request.args.get("show", "")
     figures = page_queries.figures(community.id)
     rows = page_queries.of_place(community.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
@@ -62,7 +64,7 @@ def of_place(place: str) -> Any:
 @allow("matter.read")
 def of_project(code: str) -> Any:
     """List the service requests about one project."""
-    project, status_filter = projects.project(code), request.args.get("show", "")
+    project, status_filter = project_queries.project(code), request.args.get("show", "")
     rows = page_queries.of_subject(project.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
     page_url = url_for("neighbourhood.of_project", code=code)
@@ -99,7 +101,7 @@ def report_post() -> Any:
     """Submit a report about a project. Anonymous reports are rate limited by IP address."""
     project, signed_in = _get_requested_project(), get_actor_or_none() is not None
     extra, status = (
-        ([], 200) if signed_in else attempt(lambda: visiting.count_report(request.remote_addr or ""))
+        ([], 200) if signed_in else attempt(lambda: guest_reporters.count_report(request.remote_addr or ""))
     )
     if extra:
         return _render_report_page(project, _build_report_form(project), extra), status
@@ -115,7 +117,7 @@ def _submit_report(project_code: str, form: forms.Report) -> Any:
         resident = require_assisted_resident(form.resident.data) if "resident" in form else None
         service_request = actions.report(
             by or actions.VISITOR,
-            projects.project(project_code),
+            project_queries.project(project_code),
             form.topic.data,
             form.text.data,
             at,
@@ -129,14 +131,14 @@ def _submit_report(project_code: str, form: forms.Report) -> Any:
         """Remember a reporter without an account in the session and return the request's URL."""
         service_request, without_account = reported
         if without_account:
-            visiting.remember_reporter(service_request.reporter_id)
+            guest_reporters.remember_reporter(service_request.reporter_id)
         return url_for("neighbourhood.matter", code=service_request.code, sent=1)
 
     return handle_form(
         form,
         create_request,
         lambda refused: _render_report_page(
-            projects.project(project_code), form, format_refusal_lines(refused)
+            project_queries.project(project_code), form, format_refusal_lines(refused)
         ),
         build_result_url,
         within=begin_create,
@@ -147,7 +149,7 @@ def _get_requested_project() -> Project:
     """Return the project named by the ``about`` query argument. Raises `Refused` (404) if there is none."""
     code = request.args.get("about", "")
     require(code, rules.NO_ABOUT)
-    return projects.project(code)
+    return project_queries.project(code)
 
 
 def _build_report_form(project: Project, **kwargs: Any) -> forms.Report:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from micro_projects.community.files import queries as files
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -61,7 +61,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     _require_complete_promise(given, now)
     if given.party == "none":
         assert proposal.cycle_id is not None
-        by_kind = cycles.by_id(proposal.cycle_id).pack.by_kind
+        by_kind = cycle_queries.by_id(proposal.cycle_id).pack.by_kind
         require(
             condition_rules.may_not_apply(given.kind, proposal.kind, by_kind),
             condition_rules.MAINTAINER_APPLIES,
@@ -85,7 +85,9 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "proposal.condition", proposal.ref, now, kind=row.kind, version=row.version)
+    audit_trail.write_audit_entry(
+        by, "proposal.condition", proposal.ref, now, kind=row.kind, version=row.version
+    )
     msgid = RECORDED["none" if row.party == "none" else row.kind]
     if (row.kind, row.party) == ("maintainer", "none"):
         msgid = NO_MAINTAINER
@@ -114,7 +116,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     require(reason, rules.REASON_NEEDED)
     row.withdrawn_at, row.withdrawn_by, row.withdrawn_reason = now, by.id, reason
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version
     )
     notifications.send([proposal.author_id], notifications.TAKEN_BACK, proposal, now)
@@ -143,7 +145,7 @@ def _require_complete_promise(promise: Promise, now: datetime) -> None:
         return
     require(clean_line(promise.signed_by) and promise.signed_on is not None, condition_rules.SIGNER_NEEDED)
     assert promise.signed_on is not None
-    today = now.astimezone(places.calendar().zone).date()
+    today = now.astimezone(place_queries.calendar().zone).date()
     require(promise.signed_on <= today, condition_rules.NOT_YET_SIGNED)
     require(promise.file_id is not None, condition_rules.DOCUMENT_NEEDED)
 
@@ -152,7 +154,7 @@ def _disclose_promise(
     proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, text: str
 ) -> None:
     """Log a consent or commitment publicly, with the document's hash but not the document or signer."""
-    file = files.by_ids([row.file_id]).get(row.file_id) if row.file_id is not None else None
+    file = file_queries.by_ids([row.file_id]).get(row.file_id) if row.file_id is not None else None
     disclose_about(
         proposal,
         "proposal.condition",

@@ -10,7 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
-from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
 from micro_projects.web.forms import (

@@ -11,7 +11,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.rules import HIGH
@@ -41,8 +41,8 @@ def _redact_risk_column(text: Any, assessment_id: Any) -> ColumnElement[str]:
 
     Redactions apply across the proposal's assessments, since confirmations copy text.
     """
-    proposal_id = telling.select_by_id(RiskAssessment.proposal_id, assessment_id)
-    return telling.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
+    proposal_id = redacted_columns.select_by_id(RiskAssessment.proposal_id, assessment_id)
+    return redacted_columns.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
 
 
 class RiskAspect(Base):
@@ -115,13 +115,15 @@ class WrittenPromise(Base):
     withdrawn_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     withdrawn_reason: Mapped[str] = mapped_column()
     who_told: Mapped[str] = column_property(
-        telling.redact_column(who, "proposal", proposal_id, "proposal.condition", "person", at=at)
+        redacted_columns.redact_column(who, "proposal", proposal_id, "proposal.condition", "person", at=at)
     )
     conditions_told: Mapped[str] = column_property(
-        telling.redact_column(conditions, "proposal", proposal_id, "proposal.condition", "said", at=at)
+        redacted_columns.redact_column(
+            conditions, "proposal", proposal_id, "proposal.condition", "said", at=at
+        )
     )
     withdrawn_reason_told: Mapped[str] = column_property(
-        telling.redact_column(
+        redacted_columns.redact_column(
             withdrawn_reason, "proposal", proposal_id, "proposal.condition", "said", at=withdrawn_at
         )
     )
@@ -192,7 +194,8 @@ add_check_trigger(
     columns="state",
     sqlite_if=(
         "OLD.state = 'advanced' AND NEW.state = 'on_ballot' AND NOT "
-        f"({_ASSESSED} AND {_LAWFUL} AND {_build_promise_condition('consent')} AND {_build_promise_condition('maintainer')})"
+        f"({_ASSESSED} AND {_LAWFUL} AND {_build_promise_condition('consent')} "
+        f"AND {_build_promise_condition('maintainer')})"
     ),
 )
 add_check_trigger(

@@ -10,19 +10,18 @@ from typing import NamedTuple
 from sqlalchemy import Executable, select, union_all
 
 from micro_projects.community.people.models import Person
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.extensions import db
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.conditions import rows as condition_rows
-from micro_projects.proposals.conditions import rules as condition_rules
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.conditions import rules, union_rows
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
-from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, ConditionRecord, ConditionStatus
+from micro_projects.proposals.conditions.union_rows import Row
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.proposal.models import Proposal
 
@@ -34,11 +33,8 @@ def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[ConditionSt
     records: dict[int, dict[str, ConditionRecord]] = defaultdict(dict)
     if ids:
         for row in (Row(*values) for values in db.session.execute(*_select_condition_rows(ids))):
-            records[row.proposal_id][row.kind] = condition_rows.to_condition_record(row)
-    return {
-        proposal.id: condition_rules.list_statuses(records[proposal.id], proposal.version)
-        for proposal in rows
-    }
+            records[row.proposal_id][row.kind] = union_rows.to_condition_record(row)
+    return {proposal.id: rules.list_statuses(records[proposal.id], proposal.version) for proposal in rows}
 
 
 @built_once
@@ -47,16 +43,16 @@ def _select_condition_rows(ids: Sequence[int]) -> Executable:
     site consent, maintenance commitment and legality opinion.
     """
     legality = (
-        [proposal_hooks.select_legality_opinions(ids)]
-        if proposal_hooks.select_legality_opinions.is_implemented()
+        [proposal_hookspecs.select_legality_opinions(ids)]
+        if proposal_hookspecs.select_legality_opinions.is_implemented()
         else []
     )
-    return union_all(condition_rows.risks(ids), condition_rows.promises(ids), *legality)
+    return union_all(union_rows.risks(ids), union_rows.promises(ids), *legality)
 
 
 def unmet(proposal: Proposal) -> list[str]:
     """Return the kinds of ballot condition that a proposal does not meet."""
-    return condition_rules.unmet(load_conditions([proposal])[proposal.id])
+    return rules.unmet(load_conditions([proposal])[proposal.id])
 
 
 def risk_stands(proposal: Proposal) -> bool:
@@ -89,7 +85,7 @@ def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datet
     """
     if first_d2 is None:
         return None
-    return add_working_days(first_d2, cycle.pack.freeze_days, places.edition(str(calendar)))
+    return add_working_days(first_d2, cycle.pack.freeze_days, place_queries.edition(str(calendar)))
 
 
 class AssessmentDetails(NamedTuple):
@@ -102,7 +98,7 @@ class AssessmentDetails(NamedTuple):
     @property
     def level(self) -> str:
         """The overall risk level: ``low``, ``medium`` or ``high``."""
-        return condition_rules.level(self.aspects)
+        return rules.level(self.aspects)
 
 
 def assessments(proposal_id: int) -> list[AssessmentDetails]:
@@ -110,7 +106,7 @@ def assessments(proposal_id: int) -> list[AssessmentDetails]:
     query = select(RiskAssessment, Person.public_name).join(Person, Person.id == RiskAssessment.by_id)
     query = query.where(RiskAssessment.proposal_id == proposal_id).order_by(RiskAssessment.id.desc())
     rows = db.session.execute(query).all()
-    order = list(condition_rules.ASPECTS)
+    order = list(rules.ASPECTS)
     aspects_by_id: dict[int, list[Aspect]] = defaultdict(list)
     aspects = select(RiskAspect).where(RiskAspect.assessment_id.in_([row[0].id for row in rows]))
     for aspect in sorted(db.session.scalars(aspects), key=lambda aspect: order.index(aspect.aspect)):

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
@@ -20,7 +20,7 @@ from micro_projects.proposals.conditions.queries import AssessmentDetails
 from micro_projects.proposals.conditions.rules import Aspect
 from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import require_no_interest
+from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -50,7 +50,7 @@ def assess_risk(
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
     require(clean_line(who), rules.REASON_NEEDED)
     row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, None, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "proposal.assess_risk",
         proposal.ref,
@@ -79,7 +79,7 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
         require(hearing_of(proposal), condition_rules.HEARING_NEEDED)
     old = newest.assessment
     row = _store_assessment(by, proposal, old.who, newest.aspects, old.id, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "proposal.assess_risk",
         proposal.ref,
@@ -99,7 +99,7 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
     The hearing must concern the assessed text or a later one. A confirmation inherits its hearing; a fresh
     assessment (`anew`) of a text that had no hearing does not.
     """
-    if not proposal_hooks.find_completed_hearing.is_implemented():
+    if not proposal_hookspecs.find_completed_hearing.is_implemented():
         return ""
     assessments = [
         details.assessment
@@ -110,7 +110,7 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
         (assessment.version for assessment in assessments if assessment.confirms_id is None), proposal.version
     )
     since = queries.version(proposal.id, assessed_version).made_at
-    return proposal_hooks.find_completed_hearing(proposal.id, since) or (
+    return proposal_hookspecs.find_completed_hearing(proposal.id, since) or (
         assessments[0].hearing if assessments else ""
     )
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 

@@ -9,21 +9,20 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.conditions import actions as condition_actions
+from micro_projects.proposals.conditions import actions, risk_actions
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.actions import Promise
 from micro_projects.proposals.conditions.forms import PROMISES, NotApplicableForm, RiskForm, TakeBackForm
-from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import deferrals, display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import require_no_interest
+from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -48,7 +47,7 @@ SHOWN = {
 @allow("proposal.read")
 def cycle_conditions(place: str, year: Slug) -> Any:
     """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
     rows = queries.of_cycle(cycle.id, condition_rules.OPEN)
     return render_template(
         "proposals/conditions/cycle_conditions.html",
@@ -69,7 +68,7 @@ def conditions(code: str) -> Any:
     actor, details = get_actor_or_none(), page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
-    deferred = deferring.explain_deferral(details)
+    deferred = deferrals.explain_deferral(details)
     may_record = proposal.state in condition_rules.OPEN and may(
         actor, "proposal.condition", proposal.place_id, proposal.path
     )
@@ -81,7 +80,7 @@ def conditions(code: str) -> Any:
         promises=condition_queries.promises(proposal.id),
         until=condition_queries.freeze_by(details.cycle),
         at=now(),
-        deferred=showing.translate_sentence(deferred) if deferred else "",
+        deferred=display.translate_sentence(deferred) if deferred else "",
         may_record=may_record,
         may_not_apply=condition_rules.may_not_apply,
         **{**WORDS, **SHOWN},
@@ -205,7 +204,7 @@ def promise_post(code: str, promise_kind: str) -> Any:
         loaded.
         """
         require_unchanged(proposal.version)
-        condition_actions.record_promise(
+        actions.record_promise(
             get_actor(), proposal, _read_promise_form(promise_kind, form, proposal, at), at
         )
 
@@ -275,7 +274,7 @@ def record_not_applicable(code: str, promise_kind: str) -> Any:
     def save(at: datetime) -> None:
         """Record the answer unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
-        condition_actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
+        actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
 
     return handle_form(
         form,
@@ -308,7 +307,7 @@ def take_back(code: str, promise_kind: str) -> Any:
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
-        condition_actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
+        actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
 
     return handle_form(
         form,

@@ -8,10 +8,10 @@ from typing import Any
 
 from sqlalchemy import Row, Select, select, tuple_
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal
 
 _CARD_COLUMNS = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
@@ -37,7 +37,10 @@ def select_cards(cycle_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for what the cards of a cycle's submitted proposals show."""
     return (
         select(
-            ProposalNumber.number, SubjectRow.code, *_CARD_COLUMNS, photos.first(Proposal.id).label("photo")
+            ProposalNumber.number,
+            SubjectRow.code,
+            *_CARD_COLUMNS,
+            photo_queries.first(Proposal.id).label("photo"),
         )
         .select_from(ProposalNumber)
         .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
@@ -70,6 +73,6 @@ def list_cards(
 
 def load_pool_cards(ids: Sequence[int]) -> Sequence[Row[*tuple[Any, ...]]]:
     """Return the cards of proposals that wait in the pool and so have no number in a cycle."""
-    query = select(SubjectRow.code, *_CARD_COLUMNS, photos.first(Proposal.id).label("photo"))
+    query = select(SubjectRow.code, *_CARD_COLUMNS, photo_queries.first(Proposal.id).label("photo"))
     query = query.join_from(Proposal, SubjectRow, SubjectRow.id == Proposal.id).where(Proposal.id.in_(ids))
     return db.session.execute(query.order_by(Proposal.pool_number)).all()

@@ -8,16 +8,16 @@ from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.listing import card_queries
 from micro_projects.proposals.listing.queries import counts_and_stopped
-from micro_projects.proposals.points import queries as points
-from micro_projects.proposals.points.showing import Row, build_map_display
-from micro_projects.proposals.proposal.life import GROUPS, STEPS, TONES, get_list_labels
+from micro_projects.proposals.locations import queries as location_queries
+from micro_projects.proposals.locations.display import Row, build_map_display
+from micro_projects.proposals.proposal.status_labels import GROUPS, STEPS, TONES, get_list_labels
 from micro_projects.web import paging
 from micro_projects.web.list_controls import build_list_url, list_options, read_choice
 
@@ -55,13 +55,13 @@ def render_proposals(community: Place, cycle: Cycle) -> str:
         cycle=cycle,
         other_cycles=[
             other_cycle
-            for other_cycle in cycles.of_place(community.id)
+            for other_cycle in cycle_queries.of_place(community.id)
             if other_cycle.pack_hash and other_cycle.id != cycle.id
         ],
         rows=page.rows,
         wanted=filters,
         group=group,
-        map=build_map_display(markers, points.by_codes([row.code for row in page.rows])),
+        map=build_map_display(markers, location_queries.by_codes([row.code for row in page.rows])),
         parts=_list_tabs(group, counts),
         kind_options=list_options({"": N_("各类"), **KINDS}),
         sort_options=list_options(SORTS),

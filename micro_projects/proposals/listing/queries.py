@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy import Executable, Select, exists, func, literal, null, select, union_all
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import Base, db

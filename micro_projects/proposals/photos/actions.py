@@ -5,17 +5,17 @@ from __future__ import annotations
 from contextlib import suppress
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import StoredUpload, prepare_copy
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.files.uploads import StoredUpload, prepare_copy
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.photos import queries, rules
 from micro_projects.proposals.photos.models import ProposalPhoto
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import require_author
+from micro_projects.proposals.proposal.transitions import require_author
 from micro_projects.web.access import permit
 
 
@@ -41,7 +41,7 @@ def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) ->
     row = require_found(db.session.get(ProposalPhoto, photo_id), rules.NO_PHOTO)
     require(row.proposal_id == proposal.id and row.removed_at is None, rules.NO_PHOTO)
     row.removed_at = now
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.remove_photo", proposal.ref, now, on_behalf_of=behalf, file=row.file_id
     )
 

@@ -10,12 +10,11 @@ from flask import render_template, url_for
 from micro_projects.community.files import rules as file_rules
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.photos import actions as photo_actions
+from micro_projects.proposals.photos import actions, rules
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.forms import ProposalPhotoForm
 from micro_projects.proposals.proposal import page_queries, queries
-from micro_projects.proposals.proposal.moving import require_author
+from micro_projects.proposals.proposal.transitions import require_author
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
@@ -40,7 +39,7 @@ def add_photo(code: str) -> Any:
     def save_photo(at: datetime) -> None:
         """Attach the uploaded photo, using the title as its default description."""
         proposal, photo = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
-        photo_actions.add_photo(get_actor(), proposal, photo, form.shows.data or proposal.title, at)
+        actions.add_photo(get_actor(), proposal, photo, form.shows.data or proposal.title, at)
 
     return handle_form(
         form,
@@ -58,7 +57,7 @@ def remove_photo(code: str, number: int) -> Any:
     forget_submissions()
     return handle_form(
         None,
-        lambda at: photo_actions.remove_photo(get_actor(), queries.by_code(code), number, at),
+        lambda at: actions.remove_photo(get_actor(), queries.by_code(code), number, at),
         lambda refused: _render_photos_page(ProposalPhotoForm(formdata=None), code, refused),
         url_for("proposals.photos", code=code),
     )
@@ -68,13 +67,13 @@ def _render_photos_page(form: ProposalPhotoForm, code: str, refused: Refused | N
     """Render the photo page. Raises `Refused` unless the user may still change the proposal's photos."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
-    require(details.proposal.state in photo_rules.STATES, photo_rules.TOO_LATE)
+    require(details.proposal.state in rules.STATES, rules.TOO_LATE)
     return render_template(
         "proposals/photos.html",
         form=form,
         sheet=details,
         p=details.proposal,
         photos=photo_queries.list_photos(details.proposal.id),
-        most=photo_rules.MOST,
+        most=rules.MOST,
         extra=format_refusal_lines(refused),
     )

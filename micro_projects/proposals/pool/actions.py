@@ -7,11 +7,11 @@ from datetime import datetime
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal import actions, notifications, queries, rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.access import permit
 
 ADMITTED = N_("您的提案《%(title)s》已进入%(year)d年第%(batch)d批，新编号%(code)s。附议已够，等待初审。")
@@ -47,7 +47,7 @@ def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -
     actions.move_to_cycle(proposal, cycle)
     actions.give_number(proposal, cycle, queries.next_number(cycle.id), now)
     transition_proposal(proposal, "admit", by=by, at=now, code=proposal.code, pool_code=pool_code)
-    proposal_hooks.proposal_renumbered.emit(proposal, pool_code, now)
+    proposal_hookspecs.proposal_renumbered.emit(proposal, pool_code, now)
     if (lacking := ruleset.seconders - proposal.seconds) > 0:
         facts |= {"lacking": lacking, "until": queries.seconding_until(cycle)}
     else:

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.waiting import NOW
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail.time_placeholders import NOW
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.pool import actions, queries
 from micro_projects.proposals.pool.rules import LONGEST_WAIT
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -30,7 +30,9 @@ def admit_proposal(due: Due, now: datetime) -> None:
     """Offer the proposal named by `due` to its batch."""
     proposal_id, cycle_id = map(int, due.key.split(":"))
     require_due(queries.may_admit(cycle_id))
-    actions.admit_proposal(CLOCK_ACTOR, proposals.by_id(proposal_id), cycles.by_id(cycle_id), now)
+    actions.admit_proposal(
+        CLOCK_ACTOR, proposal_queries.by_id(proposal_id), cycle_queries.by_id(cycle_id), now
+    )
 
 
 def list_expired(now: datetime) -> Iterator[Due]:
@@ -42,7 +44,7 @@ def list_expired(now: datetime) -> Iterator[Due]:
 
 def lapse_proposal(due: Due, now: datetime) -> None:
     """End the proposal named by `due`, unless a batch took it meanwhile."""
-    proposal = proposals.by_id(int(due.key))
+    proposal = proposal_queries.by_id(int(due.key))
     require_due(proposal.state == "pooled")
     proposal_actions.lapse(CLOCK_ACTOR, proposal, now)
 

@@ -7,16 +7,16 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, cast, exists, func, literal, select
 
-from micro_projects.community.journal.models import DueWork, SubjectRow
+from micro_projects.community.audit_trail.models import DueWork, SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import holding
 from micro_projects.extensions import db
+from micro_projects.proposals.cycle_postponement import is_ruleset_in_effect
 from micro_projects.proposals.pool import rules
-from micro_projects.proposals.postponing import is_ruleset_in_effect
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import ZONE
 
@@ -54,7 +54,7 @@ def _was_passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[boo
 def find_accepting_batch(own: Cycle, now: datetime) -> Cycle | None:
     """Return a batch of the community that accepts proposals now, preferably `own`; None between batches."""
     query = _select_batches().where(
-        _BATCH.place_id == own.place_id, cycles.is_phase_running(now), _has_rules_in_force()
+        _BATCH.place_id == own.place_id, cycle_queries.is_phase_running(now), _has_rules_in_force()
     )
     batches = db.session.scalars(query).all()
     return own if own in batches else next(iter(batches), None)
@@ -72,10 +72,10 @@ def find_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> tuple
 def predict_next_batch(place_id: int, now: datetime) -> tuple[int, int]:
     """Return the year and number that a batch would have if it were opened now."""
     this_year = now.astimezone(ZONE).year
-    latest = next((cycle for cycle in cycles.of_place(place_id) if cycle.state != "dropped"), None)
+    latest = next((cycle for cycle in cycle_queries.of_place(place_id) if cycle.state != "dropped"), None)
     if latest is None:
         return this_year, 1
-    if cycles.is_year_over(latest, now):
+    if cycle_queries.is_year_over(latest, now):
         return max(this_year, latest.year + 1), 1
     return latest.year, latest.batch + 1
 

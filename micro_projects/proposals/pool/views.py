@@ -7,12 +7,12 @@ from urllib.parse import urlencode
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.listing.card_queries import load_pool_cards
 from micro_projects.proposals.pool import queries
-from micro_projects.proposals.pool.showing import describe_next_batch
+from micro_projects.proposals.pool.display import describe_next_batch
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.web import paging
 from micro_projects.web.access import allow
@@ -23,12 +23,12 @@ from micro_projects.web.context import now
 @allow("proposal.read")
 def pool(place: str) -> Any:
     """List the proposals that wait for the next batch."""
-    community = places.community(place)
+    community = place_queries.community(place)
     rows = queries.list_pooled(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
         "proposals/pool.html",
         place=community,
-        cycle=cycles.find_in_force(community.id),
+        cycle=cycle_queries.find_in_force(community.id),
         page=paging.page(rows, lambda proposal: proposal.pool_number),
         cards=load_pool_cards([proposal.id for proposal in rows[: paging.SIZE]]),
         states=STATES,
@@ -41,7 +41,7 @@ def pool(place: str) -> Any:
 @allow("proposal.read")
 def propose(place: str) -> Any:
     """Redirect to the proposal form or, before the community's first cycle, to the page that explains why not."""
-    cycle = cycles.find_for_new_proposal(places.community(place).id, now())
+    cycle = cycle_queries.find_for_new_proposal(place_queries.community(place).id, now())
     if cycle is None or cycle.pack_hash is None:
         return redirect(url_for("proposals.pool", place=place), 303)
     return redirect(url_for("proposals.new", **cycle.url_args), 303)

@@ -6,16 +6,16 @@ import secrets
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.files.preparing import StoredUpload
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import hand_over_followers
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.community.inbox.actions import hand_over_followers
 from micro_projects.community.people.models import RollEntry
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles import rules as cycle_rules
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.db.copying import copy_columns
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
@@ -23,21 +23,21 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.locations.actions import carry_point
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
-from micro_projects.proposals.points.actions import carry_point
 from micro_projects.proposals.pool import queries as pool_queries
 from micro_projects.proposals.pool import rules as pool_rules
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
-from micro_projects.proposals.proposal.moving import (
+from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.transitions import (
     is_worker,
     require_author,
     require_no_vote,
     transition_proposal,
 )
-from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -66,7 +66,7 @@ def draft(
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.draft", proposal.ref, now, on_behalf_of=_get_on_behalf_id(by, author)
     )
     return proposal
@@ -93,7 +93,7 @@ def edit(
     row.saved_at = now
     proposal.title, proposal.kind, proposal.estimate = words.title, words.kind, words.estimate
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
-    journal.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=on_behalf_of)
+    audit_trail.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=on_behalf_of)
 
 
 def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -102,7 +102,7 @@ def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
     on_behalf_of = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
     proposal.similar_shown_at = now
-    journal.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=on_behalf_of)
+    audit_trail.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=on_behalf_of)
 
 
 def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = False) -> None:
@@ -118,7 +118,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     batch = pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle
     if batch is not None:
         _require_window(batch, now)
-    cycle = batch or cycles.find_in_force(cycle.place_id) or cycle
+    cycle = batch or cycle_queries.find_in_force(cycle.place_id) or cycle
     require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     row = queries.draft(proposal.id)
     text = queries.text_of(row)
@@ -168,7 +168,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     proposal.seconds += 1
     db.session.flush()
     on_behalf_of = _get_on_behalf_id(by, entry.person_id)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.support", proposal.ref, now, on_behalf_of=on_behalf_of, seconds=proposal.seconds
     )
     if proposal.state == "submitted" and proposal.seconds >= cycle.pack.seconders:
@@ -311,7 +311,7 @@ def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) ->
     db.session.add(row)
     db.session.flush()
     similar_actions.index(proposal, words.title, words.problem)
-    proposal_hooks.proposal_text_changed.emit(proposal, row, now)
+    proposal_hookspecs.proposal_text_changed.emit(proposal, row, now)
     return row
 
 
@@ -332,7 +332,7 @@ def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) ->
     """Insert and return a proposal in the draft state with a random draft code."""
     clean = words.clean()
     code = f"draft-{secrets.token_hex(8)}"
-    subject = journal.new_subject("proposal", code, cycle.place_id, cycle.path, cycle.id)
+    subject = audit_trail.new_subject("proposal", code, cycle.place_id, cycle.path, cycle.id)
     proposal = Proposal(
         id=subject.id,
         subject=subject,
@@ -400,7 +400,7 @@ def require_time_left(cycle: Cycle, now: datetime) -> None:
     Drafting before the period is allowed.
     """
     require(cycle.state == "open", rules.CYCLE_CLOSED)
-    phase = cycles.phases(cycle.id)["proposing"]
+    phase = cycle_queries.phases(cycle.id)["proposing"]
     over = phase.ends_at is not None and phase.ends_at <= now
     require(not over, rules.PROPOSING_OVER, ends=phase.ends_at)
 
@@ -408,7 +408,7 @@ def require_time_left(cycle: Cycle, now: datetime) -> None:
 def _require_window(cycle: Cycle, now: datetime) -> None:
     """Raise `Refused` unless the proposal period is open and the cycle rules (C1) have taken effect."""
     require(cycle.state == "open", rules.CYCLE_CLOSED)
-    phase = cycles.phases(cycle.id)["proposing"]
+    phase = cycle_queries.phases(cycle.id)["proposing"]
     inside = cycle_rules.window_open(phase.starts_at, phase.ends_at, now)
     require(inside, cycle_rules.NOT_PROPOSING, starts=phase.starts_at, ends=phase.ends_at)
     require_gate(cycle.ref, "C1", now)

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy import ScalarSelect, Text, cast, exists, func, select
 
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import holds

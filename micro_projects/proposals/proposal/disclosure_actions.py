@@ -8,26 +8,26 @@ from typing import Any
 
 from sqlalchemy import Select, select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
-from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.redactions.telling import WITHHELD
+from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.conditions.reminding import ask_for_consent
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.conditions.reminders import ask_for_consent
 from micro_projects.proposals.proposal import notifications, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
@@ -36,8 +36,8 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
 )
-from micro_projects.proposals.proposal.moving import transition_each, transition_proposal
-from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
+from micro_projects.proposals.proposal.redacted_text import OWN_WORDS, withheld_words
+from micro_projects.proposals.proposal.transitions import transition_each, transition_proposal
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -154,7 +154,7 @@ def _post_supplements(
     correction: str | None = None,
 ) -> list[Notice]:
     """Post supplementary notices, one for each group of proposals that shared a notice; return them."""
-    newest = notices.newest_of_each([proposal.id for proposal in proposals], kind)
+    newest = log_queries.newest_of_each([proposal.id for proposal in proposals], kind)
     by_notice: dict[Notice | None, list[Proposal]] = {}
     for proposal in proposals:
         by_notice.setdefault(newest.get(proposal.id), []).append(proposal)
@@ -162,7 +162,7 @@ def _post_supplements(
     for previous_notice, group in by_notice.items():
         cycle, ids = queries.cycle_of(group[0]), [proposal.id for proposal in group]
         versions, screenings = queries.versions(ids), page_queries.screenings(ids)
-        extra = proposal_hooks.get_deliberation_facts(ids) if _includes_deliberation_facts(kind) else {}
+        extra = proposal_hookspecs.get_deliberation_facts(ids) if _includes_deliberation_facts(kind) else {}
         withheld = withheld_words(cycle.place_id)
         proposal_facts = [
             _build_proposal_facts(member, versions[member.id], screenings.get(member.id), withheld)
@@ -193,7 +193,7 @@ def _includes_deliberation_facts(kind: str) -> bool:
     """Return whether a public notice of `kind` includes facts about the proposals' deliberation, which only the
     deliberation notice (D2) does.
     """
-    return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
+    return kind == "D2" and proposal_hookspecs.get_deliberation_facts.is_implemented()
 
 
 def _build_supplement_headline(reason_code: str, proposals: Sequence[Proposal]) -> Sentence:
@@ -230,7 +230,7 @@ def may_begin(proposal: Proposal, now: datetime) -> bool:
     new text is owed and, under the standard procedure, the phase has started.
     """
     assert proposal.cycle_id is not None
-    newest = notices.newest(proposal.id, "D1")
+    newest = log_queries.newest(proposal.id, "D1")
     return (
         proposal.state == "screened_in"
         and newest is not None
@@ -270,13 +270,15 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
     """
     proposals = queries.by_ids(ids)
     subjects = [(proposal.ref, None) for proposal in proposals]
-    journal.write_each(by, "proposal.objection_upheld", subjects, now, notice=notice.code, outcome=outcome)
+    audit_trail.write_each(
+        by, "proposal.objection_upheld", subjects, now, notice=notice.code, outcome=outcome
+    )
     if notice.kind == "E8":
         for proposal in proposals:
             urgent_actions.stop(proposal, notice.code, by, now)
     elif outcome == "fact":  # the decision's text is the correction
         _post_supplements(
-            by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0])
+            by, notice.kind, proposals, now, "fact", objection_queries.upheld_answer(notice.id, ids[0])
         )
     elif notice.kind == "D1" and outcome == "procedure":
         _post_supplements(
@@ -298,7 +300,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         _notify_authors(selected, notifications.DEFERRED, now)
     else:
         for proposal in proposals:
-            proposal_hooks.result_objection_upheld.emit(proposal.id, notice, by, now)
+            proposal_hookspecs.result_objection_upheld.emit(proposal.id, notice, by, now)
 
 
 def _filter_by_state(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
@@ -321,9 +323,9 @@ def _return_to_deliberation(
 ) -> None:
     """Return proposals to deliberation after an upheld objection, except those that stay deferred."""
     ids = [proposal.id for proposal in proposals]
-    shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
+    shut_gates(log_queries.newest_of_each(ids, "D2").values(), ids)
     if staying := _filter_still_deferred(proposals):
-        proposal_hooks.decisions_voided.emit(staying, by, now)
+        proposal_hookspecs.decisions_voided.emit(staying, by, now)
         proposals = [proposal for proposal in proposals if proposal not in staying]
     transition_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
@@ -361,7 +363,7 @@ def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Acto
     _notify_authors([proposal for proposal in to_amend if proposal not in staying], template, now)
     notifications.pass_on(to_amend, notifications.TELL_TO_AMEND, now)
     if on_ballot := _filter_by_state(owing, "on_ballot"):
-        proposal_hooks.proposals_disqualified.emit(on_ballot, by, now)
+        proposal_hookspecs.proposals_disqualified.emit(on_ballot, by, now)
 
 
 def _notify_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
@@ -382,7 +384,7 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
     for row in owed:
         row.settled_at = now
     db.session.flush()
-    journal.write_audit_entry(by, "proposal.settle", proposal.ref, now, version=proposal.version)
+    audit_trail.write_audit_entry(by, "proposal.settle", proposal.ref, now, version=proposal.version)
     if any(row.kind == "D1" for row in owed):
         supplement(by, "D1", proposal, now, why="substance")
 
@@ -390,4 +392,4 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
 def close_appeals(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Record that the cycle's period for appeals against screening has ended (P4). Called by the scheduler."""
     permit(by, "proposal.close_appeals", cycle.place_id, cycle.path)
-    journal.write_audit_entry(by, "proposal.close_appeals", cycle.ref, now)
+    audit_trail.write_audit_entry(by, "proposal.close_appeals", cycle.ref, now)

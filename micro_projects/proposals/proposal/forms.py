@@ -20,7 +20,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.community.files.forms import UploadField
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.spoken_money import parse_estimate

@@ -6,11 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
+from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import build_not_released_sql
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -102,7 +102,9 @@ class ProposalVersion(HasText, Base):
     made_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     made_at: Mapped[datetime]
     any_withheld: Mapped[bool] = column_property(
-        telling.any_withheld(telling.select_by_id(SubjectRow.place_id, proposal_id), NOTICES)
+        redacted_columns.any_withheld(
+            redacted_columns.select_by_id(SubjectRow.place_id, proposal_id), NOTICES
+        )
     )
 
 
@@ -211,7 +213,7 @@ class Decision(Base):
     """A legal ground's code, when refused."""
     reason: Mapped[str] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.redact_column(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
+        redacted_columns.redact_column(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
     )
 
 
@@ -289,5 +291,5 @@ add_check_trigger(
 
 # Import the package's other model modules so that their tables are registered.
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise  # noqa: E402, F401
-from micro_projects.proposals.points.models import ProposalPoint  # noqa: E402, F401
+from micro_projects.proposals.locations.models import ProposalPoint  # noqa: E402, F401
 from micro_projects.proposals.similar.models import SimilarTerm  # noqa: E402, F401

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters import passing_on
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.inbox import offline_residents
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
@@ -107,7 +107,7 @@ def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: o
     All proposals must be of one community.
     """
     authors = [proposal.author_id for proposal in proposals]
-    if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
+    if authors and (entries := offline_residents.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)
         messages = [
             (
@@ -117,4 +117,4 @@ def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: o
             for proposal in proposals
             if proposal.author_id in entries
         ]
-        passing_on.ask_workers(place.path, messages, now)
+        offline_residents.ask_workers(place.path, messages, now)

@@ -23,15 +23,15 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.extensions.queries import unaccounted
+from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.periods.queries import unaccounted
-from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.money import Money
@@ -44,13 +44,12 @@ from micro_projects.proposals.due_queries import (
 )
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED
-from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.proposal import deferral_queries, lost_days, rules
+from micro_projects.proposals.photos import queries as photo_queries
+from micro_projects.proposals.proposal import deferral_queries, outage_extensions, rules
 from micro_projects.proposals.proposal.author_queries import (
     select_housemates,
     select_written,
 )
-from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
     Decision,
     Proposal,
@@ -61,6 +60,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import carry_until, seconded_by
+from micro_projects.proposals.proposal.status_labels import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -192,7 +192,7 @@ def _select_listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any,
     """Build the unfiltered query for one page of a cycle's proposal list."""
     columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
     return (
-        select(ProposalNumber.number, SubjectRow.code, *columns, photos.first(Proposal.id))
+        select(ProposalNumber.number, SubjectRow.code, *columns, photo_queries.first(Proposal.id))
         .select_from(ProposalNumber)
         .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -298,13 +298,15 @@ def _select_proposal_page(
             d1.correlate(Cycle).scalar_subquery(),
             owed,
             seconded_by(entry_id),
-            photos.first(Proposal.id).is_not(None),
+            photo_queries.first(Proposal.id).is_not(None),
             case((copied.kind == "matter", copied.code)),
             continued.limit(1).correlate(Proposal).scalar_subquery(),
             case((Proposal.state == "selected", select_result_release_time())),
             select(func.max(CalendarVersion.id)).scalar_subquery(),
             ~is_impartial(judge_id) if judged else false(),
-            case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
+            case(
+                (Proposal.state.in_(("screened_in", "deliberating", "refused")), outage_extensions.newest())
+            ),
             case((Proposal.state == "deferred", round_over(Cycle.id, Proposal.simplified))),
             case((Proposal.state == "deferred", carry_until(subject.place_id, Cycle.year, Cycle.batch))),
             case((Proposal.state == "deferred", deferral_queries.newest(AuditEntry.facts))),

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 

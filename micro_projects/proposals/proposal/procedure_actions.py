@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import IsSubject
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import IsSubject
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals.proposal import deferring, disclosure_actions, queries
+from micro_projects.proposals.proposal import deferrals, disclosure_actions, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
 
@@ -32,16 +32,16 @@ def apply_limit(by: Actor, proposal: Proposal, cost: Money, now: datetime) -> No
         return
     proposal.simplified = False
     announce_change(by, proposal, proposal.author_id, cost, now)
-    if notices.newest(proposal.id, "D1"):
+    if log_queries.newest(proposal.id, "D1"):
         disclosure_actions.supplement(by, "D1", proposal, now, why="outgrown")
-    deferring.defer_left(cycle.id, now)  # the standard vote may be over already
+    deferrals.defer_left(cycle.id, now)  # the standard vote may be over already
 
 
 def announce_change(by: Actor, subject: IsSubject, author_id: int | None, cost: Money, now: datetime) -> None:
     """Audit and publish that a proposal or project has left the simplified procedure, and notify its author."""
-    limit = Money(cycles.ruleset_for(subject).simplified_limit)
+    limit = Money(cycle_queries.ruleset_for(subject).simplified_limit)
     message = build_message(CHANGED, code=subject.code, cost=cost, limit=limit)
-    journal.write_audit_entry(by, "procedure.change", subject.ref, now, cost=cost.fen)
+    audit_trail.write_audit_entry(by, "procedure.change", subject.ref, now, cost=cost.fen)
     send_notification([author_id] if author_id else [], message, f"/{subject.ref.kind}s/{subject.code}", now)
     disclose_about(
         subject, "procedure.changed", message, at=now, facts={"cost": cost.fen, "limit": limit.fen}

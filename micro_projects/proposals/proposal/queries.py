@@ -8,20 +8,20 @@ from typing import Any
 
 from sqlalchemy import Executable, ScalarSelect, Select, exists, func, select
 
-from micro_projects.community.journal.models import AuditEntry, DueWork, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, DueWork, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import search
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import PER_YEAR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.proposal import lost_days, rules
+from micro_projects.proposals.proposal import outage_extensions, rules
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
     Proposal,
@@ -89,7 +89,7 @@ def _select_by_ids(ids: Sequence[int]) -> Select[Proposal]:
 def cycle_of(proposal: Proposal) -> Cycle:
     """Return the cycle that a proposal belongs to."""
     assert proposal.cycle_id is not None
-    return cycles.by_id(proposal.cycle_id)
+    return cycle_queries.by_id(proposal.cycle_id)
 
 
 def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
@@ -125,7 +125,7 @@ def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
     urgent = [proposal.id for proposal in of_cycle(cycle_id, ("urgent",))]
     if not urgent:
         return []
-    query = select(Proposal).where(Proposal.id.in_(urgent), notices.holding("E8", Proposal.id))
+    query = select(Proposal).where(Proposal.id.in_(urgent), log_queries.holding("E8", Proposal.id))
     return db.session.scalars(query).all()
 
 
@@ -250,7 +250,7 @@ def appeal_until(proposal: Proposal) -> datetime | None:
     row = appeal(proposal.id)
     if row is None or row.decided_at is not None:
         return None
-    return places.due_after(row.at, cycle_of(proposal).pack.appeal_council_days)
+    return place_queries.due_after(row.at, cycle_of(proposal).pack.appeal_council_days)
 
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
@@ -307,7 +307,7 @@ def rerun(rerun_id: int) -> Rerun:
 
 def rerun_until(owed: Rerun) -> datetime:
     """Return the author's deadline for writing a demanded new version, including outage extensions."""
-    return lost_days.end_of(owed.proposal_id, places.due_after(owed.at, rules.RERUN_DAYS))
+    return outage_extensions.end_of(owed.proposal_id, place_queries.due_after(owed.at, rules.RERUN_DAYS))
 
 
 def rerun_pending(proposal_id: int) -> bool:
@@ -323,14 +323,14 @@ def never_rewritten(proposal_id: int) -> bool:
 
 def seconding_until(cycle: Cycle) -> datetime:
     """Return the deadline for seconding in a cycle, some working days after its proposal period ends (P3)."""
-    ends = cycles.phases(cycle.id)["proposing"].ends_at
+    ends = cycle_queries.phases(cycle.id)["proposing"].ends_at
     assert ends is not None
-    return places.due_after(rules.window_last(ends), cycle.pack.seconding_days)
+    return place_queries.due_after(rules.window_last(ends), cycle.pack.seconding_days)
 
 
 def screening_until(proposal: Proposal, cycle: Cycle) -> datetime:
     """Return the officer's screening deadline, after which the district may also screen (P4)."""
-    return places.due_after(proposal.state_since, cycle.pack.screening_days)
+    return place_queries.due_after(proposal.state_since, cycle.pack.screening_days)
 
 
 def done_keys(job: str) -> set[str]:

@@ -8,25 +8,25 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.queries import history
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.queries import history
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import KINDS
 from micro_projects.cycles.queries import list_batches
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.cycles.ruleset.definition import KINDS
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.extensions.queries import gains_days
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice
-from micro_projects.disclosure.periods.queries import gains_days
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import transition_proposal, who_decides
 from micro_projects.proposals.proposal.text_fields import Text
+from micro_projects.proposals.proposal.transitions import transition_proposal, who_decides
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -42,7 +42,7 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     words = words.clean()
     require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
-    remaining, cap = proposal_hooks.get_urgent_budget(cycle.id), cycle.pack.cap(words.kind)
+    remaining, cap = proposal_hookspecs.get_urgent_budget(cycle.id), cycle.pack.cap(words.kind)
     remaining = max(
         ZERO, remaining - Money.sum(pending.estimate for pending in queries.urgent_on_notice(cycle.id))
     )
@@ -61,7 +61,7 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     add_version(proposal, words, author, now)
     transition_proposal(proposal, "urge", by=by, at=now, matter=matter)
     notifications.send(
-        disclosure_hooks.list_council_members(cycle.place_id), notifications.URGENT, proposal, now
+        disclosure_hookspecs.list_council_members(cycle.place_id), notifications.URGENT, proposal, now
     )
     notifications.send([author], notifications.CARRIED, proposal, now)
     sentence = build_message(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
@@ -75,10 +75,10 @@ def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
     """Return whether an urgent order's notice has ended with no open objection, even if it could not be released
     for lack of money.
     """
-    notice, listed = require_found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
+    notice, listed = require_found(log_queries.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
     past_gate = (notice.gate_unconfirmed_at or now) <= now
     has_ended = listed.released_at is not None or (past_gate and not gains_days(notice, now))
-    return has_ended and not notices.open_objections(proposal.id, "E8")
+    return has_ended and not log_queries.open_objections(proposal.id, "E8")
 
 
 def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:
@@ -88,8 +88,8 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
     elif proposal.state != "withdrawn" and all(
         entry.act != "proposal.stop" for entry in history(proposal.ref)
     ):
-        journal.write_audit_entry(by, "proposal.stop", proposal.ref, now, notice=notice_code)
-        proposal_hooks.proposal_transitioned.emit(proposal, "stop", now)
+        audit_trail.write_audit_entry(by, "proposal.stop", proposal.ref, now, notice=notice_code)
+        proposal_hookspecs.proposal_transitioned.emit(proposal, "stop", now)
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:

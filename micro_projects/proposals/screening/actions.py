@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.periods.queries import awaits_extension
-from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.extensions.queries import awaits_extension
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import disclosure_actions, notifications,
 from micro_projects.proposals.proposal.actions import require_within_cap
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
-from micro_projects.proposals.proposal.moving import (
+from micro_projects.proposals.proposal.transitions import (
     require_author,
     require_no_interest,
     transition_proposal,
@@ -48,7 +48,7 @@ def prepare_screening(
     row = queries.screening(proposal.id) or _create_screening(proposal)
     row.prepared_by, row.prepared_ground, row.prepared_note = by.id, ground or None, note
     db.session.flush()
-    journal.write_audit_entry(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
+    audit_trail.write_audit_entry(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
 
 
 def screen(
@@ -111,10 +111,10 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     require(words.strip(), rules.REASON_NEEDED)
     db.session.add(ScreeningAppeal(proposal_id=proposal.id, text=words, at=now))
     db.session.flush()
-    journal.write_audit_entry(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
-    due = places.due_after(now, queries.cycle_of(proposal).pack.appeal_council_days)
+    audit_trail.write_audit_entry(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
+    due = place_queries.due_after(now, queries.cycle_of(proposal).pack.appeal_council_days)
     notifications.send([proposal.author_id], notifications.APPEALED, proposal, now, until=due)
-    conveners = [holder.person_id for holder in people.holders(proposal.path, now, ("moderator",))]
+    conveners = [holder.person_id for holder in people_queries.holders(proposal.path, now, ("moderator",))]
     notifications.send(conveners, notifications.APPEAL_COMES, proposal, now, until=due)
 
 
@@ -130,7 +130,9 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
     row.readmitted, row.decided_at = carried, now
     db.session.flush()
     if not carried:
-        journal.write_audit_entry(by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now))
+        audit_trail.write_audit_entry(
+            by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now)
+        )
         notifications.send([proposal.author_id], notifications.NOT_READMITTED, proposal, now)
         return
     transition_proposal(proposal, "readmit", by=by, at=now, **who_decides(proposal, now))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -29,8 +29,10 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
     """Remind the council's moderators that a screening appeal must be decided by `until`."""
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
     _require_open_appeal(proposal)
-    journal.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
-    recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, ("moderator",))]
+    audit_trail.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
+    recipients = [
+        role_holder.person_id for role_holder in people_queries.holders(proposal.path, now, ("moderator",))
+    ]
     notifications.send(recipients, notifications.APPEAL_WAITS, proposal, now, until=until)
 
 
@@ -39,13 +41,15 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     _require_open_appeal(proposal)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat()
     )
     passed_on = bool(due_queries.get_office_appeal_deadlines([proposal.id]))
     template, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
     offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
-    recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, offices)]
+    recipients = [
+        role_holder.person_id for role_holder in people_queries.holders(proposal.path, now, offices)
+    ]
     notifications.send(
         [proposal.author_id, *recipients], notifications.APPEAL_LATE, proposal, now, until=until
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -55,7 +55,7 @@ def late(now: datetime) -> Iterator[Due]:
 
 def _get_council_deadline(appeal: due_queries.WaitingProposal) -> datetime:
     """Return the council's deadline for deciding a waiting appeal."""
-    return places.due_after(appeal.since, appeal.cycle.pack.appeal_council_days)
+    return place_queries.due_after(appeal.since, appeal.cycle.pack.appeal_council_days)
 
 
 def remind(due: Due, now: datetime) -> None:

@@ -8,26 +8,26 @@ from datetime import date, datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.rules import HELD, NO_NOTICE
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
-from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.proposals import due_queries, told_queries
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import due_queries, notice_queries
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import (
-    lost_days,
     notifications,
+    outage_extensions,
     page_queries,
     queries,
     rules,
@@ -35,7 +35,11 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
-from micro_projects.proposals.proposal.moving import require_no_interest, transition_proposal, who_decides
+from micro_projects.proposals.proposal.transitions import (
+    require_no_interest,
+    transition_proposal,
+    who_decides,
+)
 from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -68,13 +72,13 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
-    require(told_queries.was_notice_posted(proposal.id, "D3"), NO_NOTICE)
+    require(notice_queries.was_notice_posted(proposal.id, "D3"), NO_NOTICE)
     require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
     cycle = queries.cycle_of(proposal)
-    released = told_queries.get_result_release_time(proposal.id)
+    released = notice_queries.get_result_release_time(proposal.id)
     assert released is not None
-    require_turn(by, proposal, places.due_after(released, cycle.pack.approval_days), now)
+    require_turn(by, proposal, place_queries.due_after(released, cycle.pack.approval_days), now)
     _require_valid_ruling(by, proposal, ruling)
     row = _store_decision(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
@@ -93,7 +97,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
         [proposal.author_id, *seconding_queries.seconders(proposal.id)], template, proposal, now
     )
     if ruling.approved:
-        proposal_hooks.proposal_approved.emit(proposal, by, now)
+        proposal_hookspecs.proposal_approved.emit(proposal, by, now)
     else:
         notifications.send(
             _list_moderator_ids(proposal, now), ask, proposal, now, until=get_referral_deadline(proposal)
@@ -113,11 +117,11 @@ def record_referral_vote(proposal_id: int, carried: bool, by: Actor, now: dateti
         passed_on = by_office or due_queries.get_office_referral_deadlines([proposal.id])
         in_time = passed_on or now < get_referral_deadline(proposal)
         if not in_time and proposal in page_queries.refused(proposal.place_id):
-            making_up.require_none_owed(proposal.state_since, _get_original_deadline(proposal), now)
+            outage_deadlines.require_none_owed(proposal.state_since, _get_original_deadline(proposal), now)
         require(in_time, rules.ASK_OVER)
         transition_proposal(proposal, "ask_district", by=by, at=now, **by_office)
     else:
-        journal.write_audit_entry(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
+        audit_trail.write_audit_entry(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
     template = notifications.DISTRICT_ASKED if carried else notifications.DISTRICT_NOT_ASKED
     notifications.send(
         [proposal.author_id], notifications.BY_OFFICE[template] if by_office else template, proposal, now
@@ -126,30 +130,30 @@ def record_referral_vote(proposal_id: int, carried: bool, by: Actor, now: dateti
 
 def get_referral_deadline(proposal: Proposal) -> datetime:
     """Return the council's deadline for referring a refused proposal to the district."""
-    return lost_days.end_of(proposal.id, _get_original_deadline(proposal))
+    return outage_extensions.end_of(proposal.id, _get_original_deadline(proposal))
 
 
 def get_referral_deadlines(refused: Sequence[Proposal]) -> dict[int, datetime]:
     """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
-    working_days, of_cycle = places.calendar(), {proposal.cycle_id: proposal for proposal in refused}
+    working_days, of_cycle = place_queries.calendar(), {proposal.cycle_id: proposal for proposal in refused}
     days = {cycle_id: queries.cycle_of(proposal).pack.refusal_days for cycle_id, proposal in of_cycle.items()}
     deadlines = {
         proposal.id: add_working_days(proposal.state_since, days[proposal.cycle_id], working_days)
         for proposal in refused
     }
-    return lost_days.ends_of(deadlines)
+    return outage_extensions.ends_of(deadlines)
 
 
 def _get_original_deadline(proposal: Proposal) -> datetime:
     """Return the referral deadline of a refused proposal before any outage extension."""
-    return places.due_after(proposal.state_since, queries.cycle_of(proposal).pack.refusal_days)
+    return place_queries.due_after(proposal.state_since, queries.cycle_of(proposal).pack.refusal_days)
 
 
 def _list_moderator_ids(proposal: Proposal, now: datetime) -> list[int]:
     """Return the person ids of the council moderators for the proposal's community."""
-    return [holder.person_id for holder in people.holders(proposal.path, now, ("moderator",))]
+    return [holder.person_id for holder in people_queries.holders(proposal.path, now, ("moderator",))]
 
 
 def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
@@ -157,7 +161,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     permit(by, "proposal.decide_finally", proposal.place_id, proposal.path)
     require(proposal.state == "reconsidering", WRONG_STATE)
     # a notice since set aside does not block
-    if db.session.scalar(select(notices.holding("D3", proposal.id))):
+    if db.session.scalar(select(log_queries.holding("D3", proposal.id))):
         require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
     _require_valid_ruling(by, proposal, ruling)
@@ -168,7 +172,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     notifications.send(
         [proposal.author_id, *seconding_queries.seconders(proposal.id)], template, proposal, now
     )
-    event = proposal_hooks.proposal_approved if ruling.approved else proposal_hooks.proposal_refused
+    event = proposal_hookspecs.proposal_approved if ruling.approved else proposal_hookspecs.proposal_refused
     event.emit(proposal, by, now)
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)
     return row
@@ -184,15 +188,15 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(not due_queries.get_office_referral_deadlines([proposal.id]), WRONG_STATE)
     undecided = proposal in page_queries.refused(proposal.place_id)
     if undecided and (
-        extended := making_up.later_end(proposal.state_since, _get_original_deadline(proposal), now)
+        extended := outage_deadlines.later_end(proposal.state_since, _get_original_deadline(proposal), now)
     ):
-        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=extended.isoformat())
+        audit_trail.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=extended.isoformat())
         recipients = [proposal.author_id, *_list_moderator_ids(proposal, now)]
         notifications.send(recipients, notifications.ASK_LONGER, proposal, now, until=extended)
         return
     transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
-    proposal_hooks.proposal_refused.emit(proposal, by, now)
+    proposal_hookspecs.proposal_refused.emit(proposal, by, now)
     sentence = build_message(ASK_LAPSED, code=proposal.code, title=proposal.title)
     _disclose_proposal("proposal.refused_finally", sentence, proposal, now, {})
 
@@ -206,8 +210,8 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
         queries.hash_in_notice(proposal.id, "D2"),
         queries.hash_in_notice(proposal.id, "D3"),
     ]
-    if proposal_hooks.get_voted_text_hash.is_implemented():
-        voted: bytes | None = proposal_hooks.get_voted_text_hash(proposal.id)
+    if proposal_hookspecs.get_voted_text_hash.is_implemented():
+        voted: bytes | None = proposal_hookspecs.get_voted_text_hash(proposal.id)
         chain += [voted] if voted is not None else []
     return chain
 
@@ -216,7 +220,9 @@ def _require_not_held(proposal: Proposal) -> None:
     """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open;
     upholding it after approval would have no effect.
     """
-    open_count = notices.open_objections(proposal.id, "D1") + notices.open_objections(proposal.id, "D2")
+    open_count = log_queries.open_objections(proposal.id, "D1") + log_queries.open_objections(
+        proposal.id, "D2"
+    )
     require(open_count == 0, HELD, open=open_count)
 
 

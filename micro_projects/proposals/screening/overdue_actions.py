@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import notifications
@@ -31,8 +31,10 @@ OVERDUE = {
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
     """Publish that the step `what` of a proposal is overdue, and notify the sub-district and district."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
-    journal.write_audit_entry(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
-    holders = people.holders(proposal.path, now, ("officer", "district"))
+    audit_trail.write_audit_entry(
+        by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat()
+    )
+    holders = people_queries.holders(proposal.path, now, ("officer", "district"))
     recipients = [holder.person_id for holder in holders]
     notifications.send(recipients, notifications.OVERDUE, proposal, now, step=STEPS[what])
     disclose_about(

@@ -11,13 +11,12 @@ from flask_babel import gettext as _
 from micro_projects.community.files import actions as file_actions
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.proposal import page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm
-from micro_projects.proposals.proposal.moving import require_no_interest
-from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.proposals.screening import decision_actions
+from micro_projects.proposals.proposal.transitions import require_no_interest
+from micro_projects.proposals.screening import actions, decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.screening.forms import ReviewForm
 from micro_projects.proposals.views import WORDS, address
@@ -47,7 +46,7 @@ def prepare(code: str) -> Any:
     def save_notes(at: datetime) -> None:
         """Save the screening notes unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
-        screening_actions.prepare_screening(
+        actions.prepare_screening(
             get_actor(), proposal, form.ground.data, form.note.data, at, **form.get_filled()
         )
 
@@ -71,12 +70,12 @@ def screen(code: str) -> Any:
         """Record the screening decision unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
-        screening_actions.screen(
+        actions.screen(
             get_actor(), proposal, passed, form.ground.data, form.reason.data, at, **form.get_filled()
         )
         if passed:
             feasible = form.feasible.data != "no"
-            proposal_hooks.assess_screened_proposal(
+            proposal_hookspecs.assess_screened_proposal(
                 get_actor(), proposal, form.price.data, feasible, form.reason.data, at
             )
 
@@ -109,7 +108,7 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
         deciding=decision_form
         if may(get_actor(), "proposal.screen", proposal.place_id, proposal.path) and not is_recused
         else None,
-        until=showing.deadline(details),
+        until=display.deadline(details),
         extra=list(extra),
         **WORDS,
     )
@@ -182,7 +181,7 @@ def _render_decision_page(code: str, form: Any, extra: Any = ()) -> str:
         text=details.version,
         form=form,
         sound=proposal.version > 0 and rules.same_text(decision_actions.hashes(proposal)),
-        until=showing.deadline(details),
+        until=display.deadline(details),
         extra=list(extra),
         **WORDS,
     )

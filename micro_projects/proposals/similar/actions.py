@@ -6,7 +6,7 @@ from sqlalchemy import delete, insert, select
 
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.similar import rules as similar_rules
+from micro_projects.proposals.similar import rules
 from micro_projects.proposals.similar.models import SimilarTerm
 
 
@@ -22,7 +22,7 @@ def rows_of(proposal_id: int, place_id: int, title: str, problem: str) -> list[d
     """Return the similarity index rows for one proposal's text."""
     return [
         {"place_id": place_id, "term": term, "proposal_id": proposal_id}
-        for term in similar_rules.weights(title, problem)
+        for term in rules.weights(title, problem)
     ]
 
 

@@ -11,12 +11,10 @@ from typing import Any
 
 from flask import current_app, render_template, request
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.similar import queries as similar_queries
-from micro_projects.proposals.similar import rules as similar_rules
-from micro_projects.proposals.similar import showing as similar_showing
+from micro_projects.proposals.similar import display, queries, rules
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -31,17 +29,17 @@ LEAST_TYPED = 2
 @allow("proposal.read_draft")
 def similar(place: str) -> Any:
     """Render the proposals similar to the title ``q`` and ``problem``, excluding the draft ``but``. Rate limited."""
-    community, actor = places.place(place), get_actor()
-    title = clean_line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
-    problem = clean_paragraphs(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
+    community, actor = place_queries.place(place), get_actor()
+    title = clean_line(request.args.get("q", "")[: rules.MOST_TYPED])
+    problem = clean_paragraphs(request.args.get("problem", "")[: rules.MOST_TYPED])
     if actor.person_id is None or not _is_within_rate_limit(actor.person_id):
         return "", 429
-    suggestions: list[similar_showing.Suggestion] = []
+    suggestions: list[display.Suggestion] = []
     if len(title) + len(problem) >= LEAST_TYPED:
-        weights, excluded_code = similar_rules.weights(title, problem), request.args.get("but", "")
-        drafts = similar_queries.own_drafts(community.id, actor.person_id, weights)
-        suggestions += similar_showing.draft_lines(draft for draft in drafts if draft[0] != excluded_code)
-        suggestions += similar_showing.lines(similar_queries.similar(community.id, title, problem), actor)
+        weights, excluded_code = rules.weights(title, problem), request.args.get("but", "")
+        drafts = queries.own_drafts(community.id, actor.person_id, weights)
+        suggestions += display.draft_lines(draft for draft in drafts if draft[0] != excluded_code)
+        suggestions += display.lines(queries.similar(community.id, title, problem), actor)
     response = current_app.make_response(render_template("proposals/similar.html", found=suggestions))
     response.headers["Cache-Control"] = "private, no-store"
     return response

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.cycles.pack import KINDS
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
@@ -15,8 +15,8 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version, validate_text
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.proposal.text_fields import Text
+from micro_projects.proposals.proposal.transitions import require_author
 from micro_projects.proposals.versions import queries as version_queries
 from micro_projects.proposals.versions import rules
 from micro_projects.web.access import permit
@@ -40,7 +40,7 @@ def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
         seconded = replace(seconded, kind=old.kind, estimate=old.estimate)  # staff may have filled them in
         require(rules.is_typo_fix(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
     add_version(proposal, words, proposal.author_id, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
     )
 
@@ -57,7 +57,7 @@ def fill_open_fields(
     text = replace(queries.version(proposal.id, proposal.version).words, kind=kind, estimate=estimate)
     require(proposal_rules.is_submittable(text, KINDS), proposal_rules.OPEN_FIELDS)
     add_version(proposal, text, by.id, now)
-    journal.write_audit_entry(by, "proposal.fill_in", proposal.ref, now, version=proposal.version)
+    audit_trail.write_audit_entry(by, "proposal.fill_in", proposal.ref, now, version=proposal.version)
 
 
 def require_filled(proposal: Proposal) -> None:

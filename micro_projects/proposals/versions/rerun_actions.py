@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.periods import making_up
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.access import permit
 
 STATES = ("screened_in", "deliberating")
@@ -39,8 +39,8 @@ def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)
     since = owed[-1].at
-    if later := making_up.later_end(since, places.due_after(since, rules.RERUN_DAYS), now):
-        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
+    if later := outage_deadlines.later_end(since, place_queries.due_after(since, rules.RERUN_DAYS), now):
+        audit_trail.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
         notifications.send([proposal.author_id], LONGER, proposal, now, due=later)
         return
     transition_proposal(proposal, "expire", by=by, at=now)

@@ -9,9 +9,9 @@ from flask import render_template, request
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, rules
-from micro_projects.proposals.proposal.withheld import redact_versions
-from micro_projects.proposals.versions import queries as version_queries
-from micro_projects.proposals.versions.showing import field_changes
+from micro_projects.proposals.proposal.redacted_text import redact_versions
+from micro_projects.proposals.versions import queries
+from micro_projects.proposals.versions.display import field_changes
 from micro_projects.web.access import allow
 
 
@@ -20,7 +20,7 @@ from micro_projects.web.access import allow
 def versions(code: str) -> Any:
     """List a proposal's versions and compare ``old`` with ``new``; by default the newest two."""
     details = page_queries.load_proposal_page(code)
-    lines = version_queries.list_versions(details.proposal.id)
+    lines = queries.list_versions(details.proposal.id)
     require(bool(lines), rules.NO_PROPOSAL)
     new = _read_version_argument("new", len(lines), len(lines))
     old = _read_version_argument("old", max(1, new - 1), len(lines))

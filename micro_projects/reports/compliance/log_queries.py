@@ -9,10 +9,10 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, and_, select
 
-from micro_projects.disclosure.log.disclosing import part_hash
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.log.writer import part_hash
 from micro_projects.disclosure.notices.page_queries import with_nodes
-from micro_projects.disclosure.signing import queries as signing
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import checkpoint, merkle, note
 from micro_projects.reports.compliance.rules import Check
@@ -33,7 +33,7 @@ def verify_entries(condition: ColumnElement[bool]) -> dict[str, Check]:
     )
     by_log = group_rows(db.session.execute(query), lambda row: row.log_id)
     results: dict[str, Check] = {}
-    for signed in signing.all_signed() if by_log else ():
+    for signed in signing_queries.all_signed() if by_log else ():
         entries = group_rows(by_log[signed.log.id], lambda row: row.number)
         leaves = {index: merkle.leaf_hash(rows[0].entry) for index, rows in entries.items()}
         included = _find_included(signed, leaves)
@@ -58,12 +58,12 @@ def _is_intact(rows: Sequence[Any]) -> bool:
     )
 
 
-def _find_included(signed: signing.SignedLog, leaves: dict[int, bytes]) -> set[int]:
+def _find_included(signed: signing_queries.SignedLog, leaves: dict[int, bytes]) -> set[int]:
     """Return the indexes of the leaves that a validly signed checkpoint includes."""
     if signed.checkpoint is None or not leaves:
         return set()
-    keys = signing.verifiers(
-        signed.log.origin, signing.keys_valid_at(signing.keys(signed.log.id), signed.size)
+    keys = signing_queries.verifiers(
+        signed.log.origin, signing_queries.keys_valid_at(signing_queries.keys(signed.log.id), signed.size)
     )
     try:
         head = checkpoint.parse(note.open_note(signed.checkpoint.note, keys).text)

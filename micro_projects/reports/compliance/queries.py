@@ -9,11 +9,11 @@ from typing import Any, NamedTuple
 from flask import url_for
 from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
@@ -209,7 +209,7 @@ def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[s
         .join(Cycle, Cycle.id == Notice.cycle_id)
         .where(Notice.cycle_id.in_(scope.select_cycles()), Notice.kind.in_(NOTICES))
     )
-    calendar, notices = places.calendar(), {}
+    calendar, notices = place_queries.calendar(), {}
     for notice, pack_json, on_board_at in db.session.execute(query).all():
         days = Ruleset.thawed(pack_json.encode()).for_procedure(notice.simplified).notice_days[notice.kind]
         url = f"/notices/{notice.code}"
@@ -217,7 +217,9 @@ def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[s
             url=url,
             published_at=notice.posted_at,
             ends_at=notice.ends_at,
-            required_end=add_working_days(notice.posted_at, days, places.edition(notice.calendar_version)),
+            required_end=add_working_days(
+                notice.posted_at, days, place_queries.edition(notice.calendar_version)
+            ),
             board_due_at=add_working_days(notice.posted_at, POSTING_DAYS, calendar),
             on_board_at=on_board_at,
             verified=verified.get(notice.code, Check(False, url)),

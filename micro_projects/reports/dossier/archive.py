@@ -9,7 +9,7 @@ from typing import IO
 
 from flask_babel import gettext as _
 
-from micro_projects.community.files import queries as files
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier.printing import render_dossier
@@ -25,7 +25,7 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
         for number, file in enumerate(attachments, 1):
             name = f"{'public' if file.public else 'protected'}/{number:03}.{file.suffix}"
             try:
-                archive.writestr(name, files.body(file))
+                archive.writestr(name, file_queries.body(file))
             except FileNotFoundError:
                 name = _("缺失")
             rows.append(Row([name, file.alt, get_local_date(file.uploaded_at), file.sha256.hex()]))

@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import WIDTHS
-from micro_projects.community.places import queries as places
-from micro_projects.cycles.pack import KINDS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
-from micro_projects.disclosure.notices import page_queries, showing
-from micro_projects.disclosure.sheets import printing
+from micro_projects.disclosure.notices import display, page_queries
+from micro_projects.disclosure.printouts import template_blocks
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
-from micro_projects.proposals.proposal.withheld import redact_version
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.reports.dossier import queries, rules
 from micro_projects.web.formatting import last_minute, moment, money
 from micro_projects.web.i18n.locale import force_chinese
@@ -32,7 +32,7 @@ def render_dossier(project: Project, now: datetime) -> bytes:
     """Return the project's public dossier as a PDF."""
     sections = queries.load_sections(project)
     parts = queries.load_parts([entry for section in sections.values() for entry in section.entries])
-    place = places.by_id(project.place_id)
+    place = place_queries.by_id(project.place_id)
     images: list[str] = []
     with force_chinese():
         chapters = [
@@ -69,7 +69,7 @@ def _describe_proposal(project: Project) -> list[list[str]]:
 
 def _describe_entry(entry: LogEntry, parts: dict[str, ContentPart], code: str) -> Data:
     """Return a log entry's print data. A notice about a whole batch keeps only this project's rows."""
-    facts, texts = page_queries.facts_of(parts), [showing.sentence(entry)]
+    facts, texts = page_queries.facts_of(parts), [display.sentence(entry)]
     for name in ("minutes", "answer", "words"):
         if name in parts:
             body = parts[name].body
@@ -86,12 +86,12 @@ def _describe_entry(entry: LogEntry, parts: dict[str, ContentPart], code: str) -
             facts[name] = [{key: value for key, value in row.items() if key != "text"} for row in rows]
     if entry.kind.startswith("money.") and entry.kind != "money.contract":
         facts = {}  # the sentence says it all
-    block = showing.content(entry.kind, facts)
+    block = display.content(entry.kind, facts)
     return {
-        "title": _("%(kind)s（公开日志第 %(n)s 条）", kind=showing.kind_name(entry.kind), n=entry.index),
+        "title": _("%(kind)s（公开日志第 %(n)s 条）", kind=display.kind_name(entry.kind), n=entry.index),
         "at": moment(entry.issued_at),
         "texts": texts,
-        "block": None if block.empty else printing.block(block, hashes=False),
+        "block": None if block.empty else template_blocks.block(block, hashes=False),
     }
 
 

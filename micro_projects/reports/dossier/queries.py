@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, or_, select
 
-from micro_projects.community.files import queries as files
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
@@ -114,7 +114,7 @@ def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str,
     by_id = {notice.id: notice for notice in notices}
     query = select(PostingReport.file_id, PostingReport.notice_id).where(PostingReport.notice_id.in_(by_id))
     postings = [(file_id, by_id[key]) for file_id, key in db.session.execute(query) if file_id]
-    for file in reversed(files.open_to_all(_match_files(project))):
+    for file in reversed(file_queries.open_to_all(_match_files(project))):
         if not file.is_photo:
             continue
         posted = [notice for file_id, notice in postings if file_id == file.id]
@@ -142,7 +142,7 @@ def _match_files(project: Project) -> ColumnElement[bool]:
 
 def list_attachments(project: Project) -> Sequence[File]:
     """Return the dossier's files, public or not, except redacted and hidden ones."""
-    return files.list_unrestricted(_match_files(project))
+    return file_queries.list_unrestricted(_match_files(project))
 
 
 def load_parts(entries: Sequence[LogEntry]) -> dict[tuple[int, int], dict[str, ContentPart]]:

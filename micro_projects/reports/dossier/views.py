@@ -11,7 +11,7 @@ from flask import Response, render_template, send_file
 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.blueprint import bp
@@ -33,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 @allow("reports.read")
 def show_dossier(code: str) -> str:
     """Show what a project's dossier holds and lacks, with its downloads."""
-    return _render_checklist(projects.project(code))
+    return _render_checklist(project_queries.project(code))
 
 
 def _render_checklist(project: Project, form: Unmask | None = None, refused: Refused | None = None) -> str:
@@ -54,7 +54,7 @@ def _render_checklist(project: Project, form: Unmask | None = None, refused: Ref
 @allow("reports.read")
 def export_dossier(code: str) -> Response:
     """Send the public dossier."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     with acquire_slot():
         return pdf(render_dossier(project, now()), f"{code}-dossier")
 
@@ -63,7 +63,7 @@ def export_dossier(code: str) -> Response:
 @allow("reports.download_attachments")
 def export_archive(code: str) -> Response:
     """Send the dossier with the attachments that the user may open without giving a reason."""
-    project, actor = projects.project(code), get_actor()
+    project, actor = project_queries.project(code), get_actor()
     permit(actor, "reports.download_attachments", project.place_id, project.path)
     attachments = queries.list_attachments(project)
     return _send_archive(
@@ -75,7 +75,7 @@ def export_archive(code: str) -> Response:
 @allow("audit.unmask")
 def export_protected_archive(code: str) -> Any:
     """Send an auditor the dossier with its protected attachments, recording the access to each."""
-    project, form = projects.project(code), Unmask()
+    project, form = project_queries.project(code), Unmask()
     permit(get_actor(), "audit.unmask", project.place_id, project.path)
 
     def unmask_attachments(at: datetime) -> list[File]:

@@ -8,10 +8,10 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Label, func, select, true
 from sqlalchemy.orm import undefer
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.payments.recovery_models import Recovery
+from micro_projects.execution.payments.models import Recovery
 from micro_projects.execution.payments.recovery_queries import select_recovered
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -7,7 +7,7 @@ from typing import Any
 from flask import Response, current_app, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.reports import rules
@@ -38,7 +38,7 @@ def open_register() -> Any:
 @allow("reports.read")
 def show_register(place: str) -> str:
     """Show an area's findings, the most overdue first."""
-    area, at, start = places.place(place), now(), paging.after_id()
+    area, at, start = place_queries.place(place), now(), paging.after_id()
     year, status = _read_filters()
     condition = queries.build_condition(area, year, status, at)
     return render_template(
@@ -60,7 +60,7 @@ def show_register(place: str) -> str:
 @allow("reports.read")
 def export_register(place: str) -> Response:
     """Send every page of the register, with the same filters."""
-    area, at, base_url = places.place(place), now(), current_app.extensions["settings"].base_url
+    area, at, base_url = place_queries.place(place), now(), current_app.extensions["settings"].base_url
     year, status = _read_filters()
     title, condition = _build_title(area, year, status), queries.build_condition(area, year, status, at)
 

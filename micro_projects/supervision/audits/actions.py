@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.queries import vault
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.periods import making_up
-from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import Refusal, require, require_found
-from micro_projects.supervision.audits import disclosing, notifications, queries, rules
+from micro_projects.supervision.audits import log_entries, notifications, queries, rules
 from micro_projects.supervision.audits.machine import AUDIT
 from micro_projects.supervision.audits.models import Audit, AuditResponse
 from micro_projects.web.access import NOT_ALLOWED, permit
@@ -35,7 +35,7 @@ def open_audit(
     require(rules.scope_ok(since, until, today), rules.BACKWARDS)
     require(rules.term_ok(ends, today), rules.TERM_WRONG)
     code = f"{place.code}-A{today.year}-{queries.next_number(place.id, today.year)}"
-    subject = journal.new_subject("audit", code, place.id, place.path, None)
+    subject = audit_trail.new_subject("audit", code, place.id, place.path, None)
     audit = Audit(
         id=subject.id,
         subject=subject,
@@ -57,8 +57,8 @@ def open_audit(
     )
     db.session.add(audit)
     db.session.flush()
-    journal.write_audit_entry(by, "audit.open", audit.ref, now)
-    disclosing.opened(audit, place, now)
+    audit_trail.write_audit_entry(by, "audit.open", audit.ref, now)
+    log_entries.opened(audit, place, now)
     notifications.to_audited(audit, notifications.OPENED, now, by=by, ends=audit.ends_at)
     return audit
 
@@ -80,8 +80,8 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
     new_end = midnight(ends, ZONE, 1)
     require(new_end > audit.ends_at, rules.ONLY_LONGER)
     audit.ends_at = new_end
-    journal.write_audit_entry(by, "audit.extend", audit.ref, now, ends=new_end.isoformat())
-    disclosing.extended(audit, now)
+    audit_trail.write_audit_entry(by, "audit.extend", audit.ref, now, ends=new_end.isoformat())
+    log_entries.extended(audit, now)
 
 
 def send_draft_for_comment(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
@@ -95,9 +95,9 @@ def send_draft_for_comment(by: Actor, audit: Audit, draft: str, now: datetime) -
     unchecked = len(queries.items(audit.id)) - len(queries.outcomes(queries.papers(audit.id)))
     require(unchecked == 0, rules.NEEDS_PAPER, left=unchecked)
     audit.draft = draft
-    audit.hear_until = places.due_after(now, rules.HEARING_DAYS)
+    audit.hear_until = place_queries.due_after(now, rules.HEARING_DAYS)
     audit.reminded_at = None
-    journal.apply_transition(audit, AUDIT, "hear", by=by, at=now)
+    audit_trail.apply_transition(audit, AUDIT, "hear", by=by, at=now)
     notifications.to_audited(audit, notifications.HEAR, now, by=by, until=audit.hear_until)
 
 
@@ -105,7 +105,7 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
     """Withdraw the draft report to continue auditing, and notify the audited staff."""
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
-    journal.apply_transition(audit, AUDIT, "resume", by=by, at=now)
+    audit_trail.apply_transition(audit, AUDIT, "resume", by=by, at=now)
     notifications.to_audited(audit, notifications.RESUMED, now, by=by)
 
 
@@ -123,7 +123,7 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
     db.session.flush()
-    journal.write_audit_entry(by, "audit.respond", audit.ref, now)
+    audit_trail.write_audit_entry(by, "audit.respond", audit.ref, now)
     notifications.to_auditors(audit, notifications.RESPONDED, now)
 
 
@@ -142,8 +142,8 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     elif not responses:
         _require_hearing_over(audit, rules.STILL_HEARING, now)
     audit.report, audit.reported_at = text, now
-    journal.apply_transition(audit, AUDIT, "report", by=by, at=now)
-    disclosing.reported(audit, responses, now)
+    audit_trail.apply_transition(audit, AUDIT, "report", by=by, at=now)
+    log_entries.reported(audit, responses, now)
     notifications.to_audited(audit, notifications.REPORTED, now, by=by)
 
 
@@ -161,7 +161,7 @@ def _find_extended_deadline(audit: Audit, now: datetime) -> datetime | None:
     extension is owed.
     """
     since = audit.state_since
-    return making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now)
+    return outage_deadlines.later_end(since, place_queries.due_after(since, rules.HEARING_DAYS), now)
 
 
 def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
@@ -169,8 +169,8 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
     permit(by, "audit.end", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(reason.strip(), rules.SAYS_NOTHING)
-    journal.apply_transition(audit, AUDIT, "end", by=by, at=now)
-    disclosing.ended(audit, reason, now)
+    audit_trail.apply_transition(audit, AUDIT, "end", by=by, at=now)
+    log_entries.ended(audit, reason, now)
     notifications.to_audited(audit, notifications.ENDED, now, by=by)
 
 
@@ -179,7 +179,7 @@ def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     permit(by, "audit.remind", audit.place_id, audit.path)
     if new_end := _find_extended_deadline(audit, now):
         audit.hear_until = new_end
-        journal.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=new_end.isoformat())
+        audit_trail.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=new_end.isoformat())
         notifications.to_audited(audit, notifications.LONGER, now, by=by, until=new_end)
         return
     audit.reminded_at = now

@@ -8,8 +8,8 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.periods import making_up
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.audits import (
     actions,
@@ -21,7 +21,7 @@ from micro_projects.supervision.audits import (
     sample_actions,
 )
 from micro_projects.supervision.audits.blueprint import bp
-from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.machine import STATES, TONES
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
@@ -46,7 +46,7 @@ def audits() -> Any:
         "supervision/audits/list.html",
         page=page,
         after=paging.after(),
-        unmasked=desk_reading.unmasked_everywhere(),
+        unmasked=audit_trail_queries.unmasked_everywhere(),
         states=STATES,
         tones=TONES,
     )
@@ -61,8 +61,8 @@ def new() -> Any:
 
 def _build_open_form() -> forms.OpenAuditForm:
     """Build the form for opening an audit, offering the areas that the current user audits."""
-    areas = queries.places_below(desk_reading.list_audited_paths(get_actor()))
-    return forms.OpenAuditForm(places=list(places.choices(areas, get_place_name).items()))
+    areas = queries.places_below(audit_trail_queries.list_audited_paths(get_actor()))
+    return forms.OpenAuditForm(places=list(place_queries.choices(areas, get_place_name).items()))
 
 
 def _render_new_page(form: forms.OpenAuditForm, refused: Refused | None = None, status: int = 200) -> Any:
@@ -81,7 +81,7 @@ def open_audit() -> Any:
         form,
         lambda at: actions.open_audit(
             get_actor(),
-            places.place(form.place.data),
+            place_queries.place(form.place.data),
             form.title.data,
             form.questions.data,
             form.since.data,
@@ -142,7 +142,7 @@ def _render_audit_page(
         and rules.is_hearing_complete(0, audit_row.hear_until, now())
         and audit_row.reminded_at is None
     )
-    days_owed = just_over and making_up.is_owed(audit_row.state_since, rules.HEARING_DAYS, now())
+    days_owed = just_over and outage_deadlines.is_owed(audit_row.state_since, rules.HEARING_DAYS, now())
     open_forms = [*names, *(("respond",) if in_time or (is_auditee and days_owed) else ())]
     audit_findings = queries.findings(audit_row.id)
     papers = queries.papers(audit_row.id) if is_auditor or audit_row.report else []

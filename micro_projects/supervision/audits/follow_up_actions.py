@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import require
-from micro_projects.supervision.audits import disclosing, notifications, queries, rules
+from micro_projects.supervision.audits import log_entries, notifications, queries, rules
 from micro_projects.supervision.audits.actions import require_independent
 from micro_projects.supervision.audits.models import Audit, AuditFinding, FollowUp
 from micro_projects.supervision.oversight.models import Finding
@@ -52,7 +52,7 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "audit.set_follow_up", finding.ref, now, due=due.isoformat())
+    audit_trail.write_audit_entry(by, "audit.set_follow_up", finding.ref, now, due=due.isoformat())
     return row
 
 
@@ -68,8 +68,8 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
     look.outcome, look.text, look.done_by, look.done_at = outcome, text, by.id, now
     db.session.flush()
     finding = db.session.get_one(Finding, look.finding_id)
-    journal.write_audit_entry(by, "audit.follow_up", finding.ref, now, outcome=outcome)
-    disclosing.followed_up(audit, finding, outcome, text, now)
+    audit_trail.write_audit_entry(by, "audit.follow_up", finding.ref, now, outcome=outcome)
+    log_entries.followed_up(audit, finding, outcome, text, now)
 
 
 def remind_follow_up(by: Actor, look: FollowUp, now: datetime) -> None:

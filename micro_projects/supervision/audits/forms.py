@@ -12,7 +12,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.acts import words as acts
+from micro_projects.supervision.audits.action_labels import catalogue as action_label_catalogue
 from micro_projects.supervision.audits.population_queries import POPULATIONS
 from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import (
@@ -159,7 +159,10 @@ class Filter(Form):
         _l("哪一类"),
         [at_most(40)],
         validate_choice=False,
-        choices=lambda: [("", _("全部")), *((prefix, _(label)) for prefix, label in acts.TOPICS.items())],
+        choices=lambda: [
+            ("", _("全部")),
+            *((prefix, _(label)) for prefix, label in action_label_catalogue.TOPICS.items()),
+        ],
     )
     code = StringField(
         _l("编号"), [at_most(60)], description=_l("提案、项目、年度编号的开头"), filters=[capitals]

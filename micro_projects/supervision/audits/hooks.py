@@ -9,21 +9,21 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.community.files import hookspecs as file_hooks
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
+from micro_projects.community.files import hookspecs as file_hookspecs
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
-from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.supervision.audits import follow_up_actions, queries, rules
-from micro_projects.supervision.audits.desk import list_tasks
-from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.flags.limit_queries import render_split_warning
 from micro_projects.supervision.audits.models import Audit
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.supervision.audits.tasks import list_tasks
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -50,12 +50,12 @@ def get_start_page(who: Actor) -> str:
 
 
 BINDINGS = (
-    proposal_hooks.render_proposal_sections.bind(render_split_warning),
-    conduct_hooks.check_audit_covers_place.bind(covers),
-    letter_hooks.describe_subjects.bind("audit", describe),
-    web_hooks.list_desk_items.bind("audits", list_tasks),
-    file_hooks.select_sole_file_reader.bind("audit", queries.attachment_only_for),
-    oversight_hooks.count_unmaskings.bind(desk_reading.unmasked),
-    people_hooks.suggest_start_page.bind(get_start_page),
-    oversight_hooks.finding_raised.bind(follow_up_actions.link_finding_to_audit),
+    proposal_hookspecs.render_proposal_sections.bind(render_split_warning),
+    moderation_hookspecs.check_audit_covers_place.bind(covers),
+    inbox_hookspecs.describe_subjects.bind("audit", describe),
+    web_hookspecs.list_desk_items.bind("audits", list_tasks),
+    file_hookspecs.select_sole_file_reader.bind("audit", queries.attachment_only_for),
+    oversight_hookspecs.count_unmaskings.bind(audit_trail_queries.unmasked),
+    people_hookspecs.suggest_start_page.bind(get_start_page),
+    oversight_hookspecs.finding_raised.bind(follow_up_actions.link_finding_to_audit),
 )

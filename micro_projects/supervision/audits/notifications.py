@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.queries import actor, holders
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_

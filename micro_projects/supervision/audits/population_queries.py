@@ -10,7 +10,7 @@ from typing import Any
 
 from sqlalchemy import func, literal, select, union_all
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection

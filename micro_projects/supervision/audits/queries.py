@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from sqlalchemy import ScalarSelect, func, select
 
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people import independence
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.log import queries as log
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
@@ -221,9 +221,14 @@ def unmaskings(audit_id: int) -> int:
 def why_ended(audit: Audit) -> str:
     """Return the published reason for ending an audit; empty if there is none or it is redacted."""
     entry = next(
-        (log_entry for log_entry in log.entries_of(audit.ref) if log_entry.kind == "audit.ended"), None
+        (log_entry for log_entry in log_queries.entries_of(audit.ref) if log_entry.kind == "audit.ended"),
+        None,
     )
-    reason = next((part.body for part in log.parts(entry) if part.name == "reason"), None) if entry else None
+    reason = (
+        next((part.body for part in log_queries.parts(entry) if part.name == "reason"), None)
+        if entry
+        else None
+    )
     return reason.decode() if reason else ""
 
 

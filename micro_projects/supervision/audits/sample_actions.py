@@ -5,14 +5,14 @@ from __future__ import annotations
 import os
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.actions import StoredUpload, attach_file
-from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.log.disclosing import current_log, root
+from micro_projects.disclosure.log.writer import current_log, root
 from micro_projects.extensions import db
-from micro_projects.kernel import canonical, lot
+from micro_projects.kernel import canonical, random_draw
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.supervision.audits import disclosing, population_queries, queries, rules
+from micro_projects.supervision.audits import log_entries, population_queries, queries, rules
 from micro_projects.supervision.audits.actions import period, require_independent, secret_of
 from micro_projects.supervision.audits.models import Audit, AuditItem, AuditPaper, AuditSample
 from micro_projects.supervision.audits.population_queries import PopulationItem
@@ -49,7 +49,9 @@ def sample(
         audit.secret = secret_of(audit.code)
         db.session.flush()
     log_root = root(log)
-    draw = lot.draw([item.code for item in items], rules.drawn_with(audit.secret, log_root), str(number))
+    draw = random_draw.draw(
+        [item.code for item in items], rules.drawn_with(audit.secret, log_root), str(number)
+    )
     chosen, salt = draw.order[:size], os.urandom(32)
     row = AuditSample(
         audit_id=audit.id,
@@ -81,8 +83,8 @@ def sample(
         )
         for rank, code in enumerate(chosen, 1)
     )
-    journal.write_audit_entry(by, "audit.sample", audit.ref, now, number=number, what=what, size=size)
-    disclosing.sampled(audit, row, now)
+    audit_trail.write_audit_entry(by, "audit.sample", audit.ref, now, number=number, what=what, size=size)
+    log_entries.sampled(audit, row, now)
     return row
 
 
@@ -133,5 +135,5 @@ def write_paper(
     )
     db.session.add(paper)
     db.session.flush()
-    journal.write_audit_entry(by, "audit.write_paper", audit.ref, now, number=paper.number)
+    audit_trail.write_audit_entry(by, "audit.write_paper", audit.ref, now, number=paper.number)
     return paper

@@ -8,16 +8,16 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.people.roll import seen
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people.roll import change_detection
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.log import random_draws
+from micro_projects.disclosure.log.draw_population import Population
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.disclosure.log.population import Population
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.execution.project import closing, parties, waiting
+from micro_projects.execution.project import evaluation_actions, parties, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -25,8 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
-from micro_projects.supervision.evaluations import notifications, queries, rules
+from micro_projects.supervision.evaluations import hookspecs, notifications, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw, EvaluationInvitation
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.web.access import permit
@@ -62,7 +61,7 @@ def snapshot_population(project: Project) -> PopulationSnapshot:
     This is slow for a large roll, so call it before taking the write lock.
     """
     since, eligible = (
-        seen.get_last_audit_id(),
+        change_detection.get_last_audit_id(),
         queries.population(project, get_ruleset(project).evaluation_asked),
     )
     return PopulationSnapshot(since, Population.of(eligible.people), eligible.grids)
@@ -82,9 +81,13 @@ def prepare_draw(
     `ahead` is that list computed before the write lock; it is recomputed if the roll has changed.
     """
     permit(by, "evaluation.draw", project.place_id, project.path)
-    snapshot = ahead if ahead is not None and seen.is_unchanged(ahead.since) else snapshot_population(project)
+    snapshot = (
+        ahead
+        if ahead is not None and change_detection.is_unchanged(ahead.since)
+        else snapshot_population(project)
+    )
     due = rules.number_due(now.astimezone(ZONE))
-    draw = lots.prepare(
+    draw = random_draws.prepare(
         by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=snapshot.codes
     )
     evaluation_draw = EvaluationDraw(
@@ -98,17 +101,17 @@ def prepare_draw(
 def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> None:
     """Open a task for community workers to enter the overdue lottery number for an evaluation's draw."""
     permit(by, "evaluation.await_number", project.place_id, project.path)
-    waiting.open_task(
-        project, "draw_evaluation", "worker", now, due=places.due_after(now, 2), ref_id=draw.number
+    task_actions.open_task(
+        project, "draw_evaluation", "worker", now, due=place_queries.due_after(now, 2), ref_id=draw.number
     )
-    journal.write_audit_entry(by, "evaluation.await_number", project.ref, now, number=draw.number)
+    audit_trail.write_audit_entry(by, "evaluation.await_number", project.ref, now, number=draw.number)
 
 
 def drawn(lot: RandomDraw, now: datetime) -> None:
     """Complete the task to enter the lottery number, if the random draw belongs to an evaluation."""
     draw = queries.draw_of(lot.id)
     if draw is not None:
-        waiting.complete_task(
+        task_actions.complete_task(
             db.session.get_one(Project, draw.project_id), "draw_evaluation", now, draw.number
         )
 
@@ -120,7 +123,7 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     """
     permit(by, "evaluation.begin", project.place_id, project.path)
     chosen, skipped = _choose_invitees(draw, project.place_id, get_ruleset(project).evaluation_asked)
-    closing.begin_evaluation(project, draw.number, by, now)
+    evaluation_actions.begin_evaluation(project, draw.number, by, now)
     midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
     evaluation = Evaluation(
         project_id=project.id,
@@ -132,7 +135,9 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     db.session.add(evaluation)
     db.session.flush()
     _store_invitations(evaluation, chosen)
-    journal.write_audit_entry(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
+    audit_trail.write_audit_entry(
+        by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen)
+    )
     params = {"code": project.code, "title": project.title, "number": draw.number}
     message = build_message(notifications.DRAWN, title=project.title, at=evaluation.closes_at)
     send_notification(
@@ -198,7 +203,9 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
     message = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
     silent = [resident.person_id for resident in queries.list_pending_invitees(made.id)]
     send_notification(silent, message, notifications.build_answer_url(project), now)
-    journal.write_audit_entry(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
+    audit_trail.write_audit_entry(
+        by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent)
+    )
 
 
 def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
@@ -213,10 +220,10 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     made.closed_at = now
     db.session.flush()
     good = made.solved is True and not findings
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "evaluation.close", project.ref, now, number=made.number, answers=made.answers
     )
-    closing.finish_evaluation(project, made.number, good, by, now)
+    evaluation_actions.finish_evaluation(project, made.number, good, by, now)
     facts = {
         **_build_result_facts(made),
         "good": good,
@@ -229,15 +236,15 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
     )
     if made.solved is False:
-        evaluation_hooks.project_judged_unsolved.emit(project, by, now)
+        hookspecs.project_judged_unsolved.emit(project, by, now)
 
 
 def _store_results(
     evaluation: Evaluation, invited: Tally, volunteers: Tally, share: int, min_answers: int
 ) -> None:
     """Store the verdict and the tallies of invited residents (`invited`) and volunteers (`volunteers`) on a project
-    evaluation. `share` is the basis points needed for "solved"; below `min_answers` answers only the count is stored, to
-    protect anonymity.
+    evaluation. `share` is the basis points needed for "solved"; below `min_answers` answers only the count is
+    stored, to protect anonymity.
     """
     evaluation.answers, evaluation.own_answers = invited.answers, volunteers.answers
     evaluation.solved = rules.solved(invited, share, min_answers)

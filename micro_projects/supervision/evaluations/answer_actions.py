@@ -9,8 +9,8 @@ import secrets
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.models import RollEntry
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
-from micro_projects.proposals.proposal import queries as residents
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.supervision.evaluations import notifications, queries, rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
@@ -63,7 +63,7 @@ def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) 
         invitation = require_found(queries.by_slip(evaluation.id, slip), rules.NOT_DRAWN)
         _store_answer(by, project, evaluation, invitation.entry_id, said, "paper", now)
     else:
-        entry = residents.entry_typed(who, project.place_id)
+        entry = proposal_queries.entry_typed(who, project.place_id)
         _store_answer(by, project, evaluation, entry.id, said, "counter", now)
 
 
@@ -71,7 +71,9 @@ def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: 
     """Write the audit entry for printing questionnaires, because they show residents' names."""
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    journal.write_audit_entry(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
+    audit_trail.write_audit_entry(
+        by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips
+    )
 
 
 def give_call(by: Actor, project: Project, now: datetime) -> EvaluationInvitation:
@@ -84,7 +86,7 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationInvitatio
     evaluation = _require_open_evaluation(project, now)
     invitation = require_found(queries.next_to_call(evaluation.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
     invitation.caller_id, invitation.called_at = by.id, now
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "evaluation.show_phone", project.ref, now, number=evaluation.number, rank=invitation.rank
     )
     return invitation
@@ -122,7 +124,7 @@ def note_call(
         invitation.declined_at = now
     else:
         invitation.calls += 1
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "evaluation.note_call",
         project.ref,
@@ -180,7 +182,7 @@ def _store_answer(
     )
     db.session.flush()
     person = db.session.get_one(RollEntry, entry_id).person_id if is_assisted else None
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "evaluation.answer",
         project.ref,

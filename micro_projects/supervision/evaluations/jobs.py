@@ -5,42 +5,42 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.waiting import NOW, any_of
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.queries import last_entry_position
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.closing import ASKED_OF
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.evaluation_actions import ASKED_OF
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
-from micro_projects.supervision.evaluations import actions, clock_queries, rules
+from micro_projects.supervision.evaluations import actions, due_queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
 
 
 def draws(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation whose population should be frozen."""
-    for project_id, number, asks_at in clock_queries.to_draw(now):
+    for project_id, number, asks_at in due_queries.to_draw(now):
         yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - rules.LEAD)
 
 
 def _snapshot_population(due: Due) -> actions.PopulationSnapshot:
     """Snapshot the due project's eligible residents before the write lock is taken."""
-    return actions.snapshot_population(projects.by_id(int(due.key.partition(":")[0])))
+    return actions.snapshot_population(project_queries.by_id(int(due.key.partition(":")[0])))
 
 
 def prepare_draw(due: Due, now: datetime, ahead: actions.PopulationSnapshot | None = None) -> None:
     """Freeze the population and prepare the draw for the due evaluation."""
     project_id, number, asks_at = due.key.split(":", 2)
-    project = projects.by_id(int(project_id))
-    require_due(project.state in (clock_queries.ACCEPTED if number == "1" else clock_queries.OVER))
+    project = project_queries.by_id(int(project_id))
+    require_due(project.state in (due_queries.ACCEPTED if number == "1" else due_queries.OVER))
     actions.prepare_draw(CLOCK_ACTOR, project, int(number), datetime.fromisoformat(asks_at), now, ahead)
 
 
 def without_number(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation draw whose lottery number has not been entered."""
-    for draw in clock_queries.without_number(now):
+    for draw in due_queries.without_number(now):
         yield Due(f"{draw.project_id}:{draw.number}", draw.asks_at)
 
 
@@ -54,7 +54,7 @@ def await_number(due: Due, now: datetime) -> None:
 
 def openings(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation that is ready to open."""
-    for draw, since in clock_queries.to_begin(now):
+    for draw, since in due_queries.to_begin(now):
         yield Due(f"{draw.project_id}:{draw.number}", since)
 
 
@@ -66,14 +66,14 @@ def begin(due: Due, now: datetime) -> None:
 def _load_project_and_draw(due: Due) -> tuple[Project, EvaluationDraw]:
     """Return the project and draw in a job's key, aborting the job if the project can no longer be evaluated."""
     project_id, number = (int(part) for part in due.key.split(":"))
-    project = projects.by_id(project_id)
+    project = project_queries.by_id(project_id)
     require_due(project.state in ASKED_OF)
     return project, db.session.get_one(EvaluationDraw, (project_id, number))
 
 
 def reminders(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation that needs its halfway reminder."""
-    for evaluation in clock_queries.to_remind(now):
+    for evaluation in due_queries.to_remind(now):
         yield Due(str(evaluation.id), evaluation.opens_at + timedelta(days=rules.REMIND_AFTER))
 
 
@@ -84,7 +84,7 @@ def remind(due: Due, now: datetime) -> None:
 
 def closings(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation that is past its deadline."""
-    for evaluation in clock_queries.to_close(now):
+    for evaluation in due_queries.to_close(now):
         yield Due(str(evaluation.id), evaluation.closes_at)
 
 
@@ -96,7 +96,7 @@ def close(due: Due, now: datetime) -> None:
 def _load_project_and_evaluation(due: Due) -> tuple[Project, Evaluation]:
     """Return the project and evaluation that a job's key identifies."""
     evaluation = db.session.get_one(Evaluation, int(due.key))
-    return projects.by_id(evaluation.project_id), evaluation
+    return project_queries.by_id(evaluation.project_id), evaluation
 
 
 JOBS = (
@@ -117,7 +117,7 @@ JOBS = (
     Job(
         "evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=last_entry_position
     ),
-    Job("evaluation.remind", reminders, remind, among=any_of(clock_queries.select_to_remind(NOW))),
+    Job("evaluation.remind", reminders, remind, among=any_of(due_queries.select_to_remind(NOW))),
     Job(
         "evaluation.close",
         closings,

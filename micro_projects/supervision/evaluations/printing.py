@@ -10,7 +10,7 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -26,7 +26,7 @@ from micro_projects.web.pdf.render import typeset
 
 def slips(project: Project, made: Evaluation, to: Sequence[InviteeRow], now: datetime) -> bytes:
     """Return a PDF with a named, coded questionnaire for each of the residents `to`."""
-    names = people.secrets([invitee.person_id for invitee in to], "name")
+    names = people_queries.secrets([invitee.person_id for invitee in to], "name")
     with force_chinese():
         data = {
             **documents.frame(

@@ -12,12 +12,12 @@ from micro_projects.community.people.models import Person, PersonSecret, RollEnt
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.disclosure.log.draw_population import waiting_code
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
-from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.proposals.points import queries as point_queries
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
@@ -74,7 +74,7 @@ def population(project: Project, least: int) -> Population:
 
 def _find_nearby_grids(project: Project) -> dict[int, str]:
     """Return grid id -> code for the grids within `rules.REACH` of the project; empty if it is not on the map."""
-    point = point_queries.newest(project.proposal_id or 0)
+    point = location_queries.newest(project.proposal_id or 0)
     if point is None:
         return {}
     map_ = map_queries.edition(point.map_id)

@@ -9,7 +9,7 @@ from typing import Any
 from flask import Response, render_template, request
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp

@@ -6,16 +6,11 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.asked_queries import list_recused_people
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, require_found
-from micro_projects.supervision.evaluations import (
-    answer_actions,
-    queries,
-    rules,
-    showing,
-)
+from micro_projects.supervision.evaluations import answer_actions, display, queries, rules
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer
 from micro_projects.web.access import allow, may
@@ -28,14 +23,14 @@ from micro_projects.web.form_handling import handle_form
 @allow("evaluation.read")
 def evaluation(code: str) -> Any:
     """Show a project's evaluation rounds and results, with the visitor's own status."""
-    project, by = projects.project(code), get_actor_or_none()
+    project, by = project_queries.project(code), get_actor_or_none()
     rounds = queries.list_rounds(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
     own_status = queries.get_resident_status(rounds[0], by.id, entry) if by and entry and rounds else None
     return render_template(
         "supervision/evaluations/evaluation.html",
         project=project,
-        courses=[showing.describe_round(round_, now()) for round_ in rounds],
+        courses=[display.describe_round(round_, now()) for round_ in rounds],
         mine=own_status,
         helps=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
@@ -46,14 +41,14 @@ def evaluation(code: str) -> Any:
 @allow("evaluation.answer")
 def evaluate(code: str) -> Any:
     """Show the two-question evaluation form to a resident."""
-    return _render_answer_form(projects.project(code), Answer(formdata=None))
+    return _render_answer_form(project_queries.project(code), Answer(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluate")
 @allow("evaluation.answer")
 def answer(code: str) -> Any:
     """Record the resident's submitted answers and redirect to the evaluation page."""
-    project, form = projects.project(code), Answer()
+    project, form = project_queries.project(code), Answer()
     return handle_form(
         form,
         lambda at: answer_actions.answer(get_actor(), project, form.said(), at),

@@ -6,11 +6,11 @@ from datetime import datetime
 
 from sqlalchemy import insert
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.opinions.rules import quantity
-from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.disclosure.log.writer import disclose_about
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -19,8 +19,8 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.proposals.proposal.rules import Text
-from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.supervision.library import queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
@@ -98,7 +98,7 @@ def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | No
     row.lesson = lesson
     row.what, row.unit, row.quantity = measure or ("", "", None)
     db.session.flush()
-    journal.write_audit_entry(by, "library.write_lesson", project.ref, now)
+    audit_trail.write_audit_entry(by, "library.write_lesson", project.ref, now)
     facts: dict[str, object] = {"lesson": lesson, "project": project.code}
     if measure:
         facts |= {"quantity": quantity(measure.quantity), "unit": measure.unit, "what": measure.what}
@@ -119,7 +119,7 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     proposal = proposal_actions.draft(by, cycle, draft_text, now)
     proposal.copied_from_id = past.project_id
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "library.copy", Subject("project", past.project_id), now, proposal=proposal.id
     )
     return proposal

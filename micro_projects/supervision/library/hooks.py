@@ -7,18 +7,18 @@ from datetime import datetime
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.project import closing
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.project import evaluation_actions
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Subject
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.supervision.evaluations import queries as evaluations
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.library import actions
-from micro_projects.supervision.library.desk import list_tasks
-from micro_projects.supervision.library.guiding import price_guidance
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.supervision.library.price_hints import price_guidance
+from micro_projects.supervision.library.tasks import list_tasks
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import Sentence
 
 
@@ -29,21 +29,21 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
     if kind == "notice.E4":
         actions.enter(ref.id, at)
     elif kind == "notice.E5":
-        evaluation = evaluations.newest(ref.id)
+        evaluation = evaluation_queries.newest(ref.id)
         if evaluation is not None:
             actions.record_verdict(evaluation)
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
     """Return the (label, URL) link to a project's library entry; empty until it is settled."""
-    if project.state not in closing.SETTLED:
+    if project.state not in evaluation_actions.SETTLED:
         return []
     return [(_("在资料库里：单价、经验、参照提案"), url_for("library.past", code=project.code))]
 
 
 BINDINGS = (
-    proposal_hooks.render_price_guidance.bind(price_guidance),
-    web_hooks.list_desk_items.bind("library", list_tasks),
-    disclosure_hooks.entry_disclosed.bind("project", disclosed),
-    project_hooks.collect_project_links.bind(project_links),
+    proposal_hookspecs.render_price_guidance.bind(price_guidance),
+    web_hookspecs.list_desk_items.bind("library", list_tasks),
+    disclosure_hookspecs.entry_disclosed.bind("project", disclosed),
+    execution_hookspecs.collect_project_links.bind(project_links),
 )

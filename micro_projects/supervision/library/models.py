@@ -6,10 +6,9 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, 
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.funds.models import IncomeReversal, Posting
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
@@ -86,7 +85,9 @@ class PastProject(Base):
         .scalar_subquery()
     )
     """The part of `cost` that replaced contractors still had to repay at the final account."""
-    any_withheld: Mapped[bool] = column_property(telling.any_withheld(place_id, NOTICES), deferred=True)
+    any_withheld: Mapped[bool] = column_property(
+        redacted_columns.any_withheld(place_id, NOTICES), deferred=True
+    )
 
     @property
     def spent(self) -> Money:

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import undefer
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import find_for_new_proposal
@@ -23,7 +23,7 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
-from micro_projects.kernel import desk
+from micro_projects.kernel import tasks
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
@@ -245,4 +245,4 @@ def _select_without_lesson(below: Sequence[str]) -> Select[str, str]:
         SubjectRow, SubjectRow.id == PastProject.project_id
     )
     query = query.where(in_or_below(PastProject.path, below), PastProject.asked, PastProject.lesson == "")
-    return query.order_by(PastProject.project_id).limit(desk.MOST)
+    return query.order_by(PastProject.project_id).limit(tasks.MOST)

@@ -7,22 +7,22 @@ from typing import Any
 
 from flask import current_app, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import clean_line, clean_paragraphs
-from micro_projects.proposals.proposal.withheld import redact_version
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.proposals.similar.rules import MOST_TYPED, weights
-from micro_projects.supervision.evaluations.showing import VERDICTS
+from micro_projects.supervision.evaluations.display import VERDICTS
 from micro_projects.supervision.library import actions, imported_queries, queries, rules
 from micro_projects.supervision.library.blueprint import bp
 from micro_projects.supervision.library.forms import Lesson
-from micro_projects.supervision.library.guiding import price_guidance
 from micro_projects.supervision.library.models import PastProject
+from micro_projects.supervision.library.price_hints import price_guidance
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -41,7 +41,7 @@ def search(words: str = "") -> Any:
     words, kind = clean_line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
     kind, communities = (
         kind if kind in KINDS else "",
-        {community.code: community for community in places.communities()},
+        {community.code: community for community in place_queries.communities()},
     )
     place = communities.get(request.args.get("place", ""))
     rows, next_url = queries.search(words, kind, place.id if place else None) if words else [], ""
@@ -63,7 +63,7 @@ def search(words: str = "") -> Any:
         kind=kind,
         kinds=KINDS,
         place=place,
-        places=places.choices(list(communities.values()), get_place_name),
+        places=place_queries.choices(list(communities.values()), get_place_name),
         next_url=next_url,
         quantity=quantity,
         each=rules.compute_unit_price,
@@ -166,7 +166,7 @@ def write_lesson(code: str) -> Any:
     def save_lesson(at: datetime) -> None:
         """Save the lesson, unless it has changed since the form was shown."""
         require_unchanged(_get_lesson_version(queries.past(code).past))
-        actions.write_lesson(get_actor(), projects.project(code), form.lesson.data, form.measure(), at)
+        actions.write_lesson(get_actor(), project_queries.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(
         form,
@@ -199,7 +199,7 @@ def costs(place: str) -> Any:
     """Return the price guidance HTML fragment that similar.js fetches while a proposal is typed."""
     title, wish = (request.args.get(name, "")[:MOST_TYPED] for name in ("title", "wish"))
     kind = request.args.get("kind", "")
-    community = places.place(place)
+    community = place_queries.place(place)
     html = price_guidance(
         community.path, clean_line(title), clean_paragraphs(wish), kind if kind in KINDS else ""
     )

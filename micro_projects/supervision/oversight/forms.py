@@ -22,7 +22,7 @@ from wtforms.validators import NumberRange, Optional, Regexp
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.forms import AltField, PhotoField, TableField
-from micro_projects.community.files.preparing import StoredUpload
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, OFFICES
 from micro_projects.web.forms import (

@@ -11,15 +11,15 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -27,7 +27,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.desk import list_tasks
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings import review_queries
@@ -35,8 +34,9 @@ from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.web import hookspecs as web_hooks
+from micro_projects.supervision.oversight.tasks import list_tasks
+from micro_projects.voting import hookspecs as voting_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute
 
@@ -110,7 +110,11 @@ def open_findings(project_id: int) -> list[int]:
 def project_defects(project_id: int) -> list[Defect]:
     """Return a project's open findings as the defects that block release of its retention."""
     rows = finding_queries.open_rows(project_id)
-    contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
+    contract = (
+        project_queries.contract(project_id)
+        if rows and project_queries.by_id(project_id).retention_until
+        else None
+    )
     last = finding_queries.last_chances(rows)
     since = {
         finding.id: _get_rectification_start(finding, contract, last.get(finding.id)) for finding in rows
@@ -174,8 +178,8 @@ def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
     """Replace supervisors who missed the deadline for task `what`, as far as reserves allow, and any who are
     recused (X8).
     """
-    began = [wait.since for wait in projects.list_overdue_tasks(project_id, now) if wait.what == what]
-    seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
+    began = [wait.since for wait in project_queries.list_overdue_tasks(project_id, now) if wait.what == what]
+    seat_actions.replace_silent(by, project_queries.by_id(project_id), max(began, default=now), now)
 
 
 def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
@@ -189,19 +193,19 @@ def lot_wanted() -> ColumnElement[bool]:
 
 
 BINDINGS = (
-    disclosure_hooks.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
-    project_hooks.find_project_supervisors.bind(supervisors),
-    project_hooks.find_supervised_projects.bind(queries.supervised_by),
-    letter_hooks.describe_subjects.bind("finding", describe),
-    project_hooks.select_defect_count.bind(finding_queries.count_about),
-    web_hooks.list_desk_items.bind("oversight", list_tasks),
-    voting_hooks.vote_denied.bind(marks_denied),
-    project_hooks.project_funded.bind(funded),
-    disclosure_hooks.lot_drawn.bind(queries.PURPOSE, drawn),
-    project_hooks.supervisor_overdue.bind(silent),
-    project_hooks.collect_payment_holds.bind(payment_holds),
-    project_hooks.render_payment_sections.bind(payment_part),
-    project_hooks.collect_open_findings.bind(open_findings),
-    project_hooks.collect_project_defects.bind(project_defects),
-    project_hooks.collect_project_findings.bind(project_findings),
+    disclosure_hookspecs.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
+    execution_hookspecs.find_project_supervisors.bind(supervisors),
+    execution_hookspecs.find_supervised_projects.bind(queries.supervised_by),
+    inbox_hookspecs.describe_subjects.bind("finding", describe),
+    execution_hookspecs.select_defect_count.bind(finding_queries.count_about),
+    web_hookspecs.list_desk_items.bind("oversight", list_tasks),
+    voting_hookspecs.vote_denied.bind(marks_denied),
+    execution_hookspecs.project_funded.bind(funded),
+    disclosure_hookspecs.lot_drawn.bind(queries.PURPOSE, drawn),
+    execution_hookspecs.supervisor_overdue.bind(silent),
+    execution_hookspecs.collect_payment_holds.bind(payment_holds),
+    execution_hookspecs.render_payment_sections.bind(payment_part),
+    execution_hookspecs.collect_open_findings.bind(open_findings),
+    execution_hookspecs.collect_project_defects.bind(project_defects),
+    execution_hookspecs.collect_project_findings.bind(project_findings),
 )

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.queries import newest_act
-from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.execution.project import queries as projects
+from micro_projects.community.audit_trail.queries import newest_act
+from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -31,7 +31,7 @@ def late_lots(now: datetime) -> Iterator[Due]:
 def disclose_late_lot(due: Due, now: datetime) -> None:
     """Publish that the due project's supervisor draw is overdue, if it still is."""
     call = db.session.get_one(Supervision, int(due.key.split(":")[0]))
-    project = projects.by_id(call.project_id)
+    project = project_queries.by_id(call.project_id)
     require_due(project.state not in PROJECT.finals)
     if call.lot_due_at is not None and call.lot_due_at <= now and call.overdue_at is None:
         nobody = seat_actions.nobody_stands(project, call.load, now)
@@ -78,7 +78,7 @@ def discharge(due: Due, now: datetime) -> None:
     seat = db.session.get_one(Supervisor, int(due.key))
     if seat.state != "serving":
         return
-    if projects.by_id(seat.project_id).state in PROJECT.finals:
+    if project_queries.by_id(seat.project_id).state in PROJECT.finals:
         seat_actions.discharge(CLOCK_ACTOR, seat, now)
     else:
         require_due(queries.cannot_serve(seat, now))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.community.letters.queries import followers
+from micro_projects.community.inbox.queries import followers
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.queries import seconders
 

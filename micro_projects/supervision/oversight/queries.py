@@ -9,15 +9,15 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, func, select
 from sqlalchemy.orm import undefer
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, list_ancestor_paths
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.execution.project.asked_queries import has_interest
+from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -10,18 +10,18 @@ import json
 from collections.abc import Iterator
 from functools import cache
 
-from micro_projects.disclosure.checking import printed as checking
-from micro_projects.disclosure.log import machine_form
-from micro_projects.disclosure.open_data import producing
-from micro_projects.disclosure.signing import handovers
+from micro_projects.disclosure.browser_verification import assets as browser_verification_assets
+from micro_projects.disclosure.log import entry_json
+from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.signing import key_rotation_proofs
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import note
-from micro_projects.verification.evidence import queries, reading
+from micro_projects.verification.evidence import index_page, queries
 from micro_projects.verification.evidence.queries import LogHead, Scope
 from micro_projects.verification.evidence.tree import Tree
-from micro_projects.verification.verifying import shipping
+from micro_projects.verification.verifying import source_export
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.zipping import zipped
+from micro_projects.web.zip_stream import zipped
 
 VERSION = 1
 Files = Iterator[tuple[str, bytes]]
@@ -52,8 +52,8 @@ def compute_etag(about: Scope, heads: list[LogHead]) -> str:
 @cache
 def _hash_shipped_code() -> str:
     """Return a hash of the code shipped in bundles: `check.html` and the verifier."""
-    digest = hashlib.sha256(checking.page_bytes())
-    for path, body in shipping.source_files().items():
+    digest = hashlib.sha256(browser_verification_assets.page_bytes())
+    for path, body in source_export.source_files().items():
         digest.update(path.encode() + body)
     return digest.hexdigest()
 
@@ -64,7 +64,7 @@ def _iter_all_files(scope: Scope, heads: list[LogHead]) -> Files:
     The manifest follows the files it lists, except for the verifier's, which are hashed in advance.
     """
     hashes: dict[str, str] = {}
-    verifier = {f"verifier/{path}": body for path, body in sorted(shipping.source_files().items())}
+    verifier = {f"verifier/{path}": body for path, body in sorted(source_export.source_files().items())}
     for path, body in _iter_content_files(scope, heads):
         hashes[path] = hashlib.sha256(body).hexdigest()
         yield path, body
@@ -89,10 +89,10 @@ def _build_manifest(scope: Scope, heads: list[LogHead], hashes: dict[str, str]) 
 
 def _iter_content_files(scope: Scope, heads: list[LogHead]) -> Files:
     """Yield (path, content) for the bundle's files other than the manifest and verifier, in path order."""
-    yield "check.html", checking.page_bytes()
+    yield "check.html", browser_verification_assets.page_bytes()
     for name, body in sorted(_build_open_data_files(scope, heads).items()):
         yield f"data/{name}", body
-    yield "index.html", reading.page(scope, heads)
+    yield "index.html", index_page.page(scope, heads)
     for head in sorted(heads, key=lambda head: head.log.code):
         for path, body in _iter_log_files(scope, head):
             yield f"logs/{head.log.code}/{path}", body
@@ -105,8 +105,8 @@ def _build_open_data_files(scope: Scope, heads: list[LogHead]) -> dict[str, byte
         [queries.match_related_sessions(scope, head) for head in heads],
     )
     if scope.project is None:
-        return producing.files(scope.place.code, scope.year, sizes, session_conditions)
-    return producing.files_of_project(scope.project, sizes, session_conditions) if scope.born else {}
+        return export.files(scope.place.code, scope.year, sizes, session_conditions)
+    return export.files_of_project(scope.project, sizes, session_conditions) if scope.born else {}
 
 
 def _iter_log_files(scope: Scope, head: LogHead) -> Files:
@@ -116,16 +116,16 @@ def _iter_log_files(scope: Scope, head: LogHead) -> Files:
     code, in_scope = head.log.code, queries.match_bundle_entries(scope, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()
-    for entry, parts in machine_form.read(head.log.id, in_scope, as_text=True):
+    for entry, parts in entry_json.read(head.log.id, in_scope, as_text=True):
         yield (
             f"disclosures/{entry.index}.json",
-            machine_form.serialise_entry(code, entry, parts, f"parts/{entry.index}"),
+            entry_json.serialise_entry(code, entry, parts, f"parts/{entry.index}"),
         )
-    if key_rotations := handovers.within(head.log, head.checkpoint.size):
-        yield "handovers.json", handovers.serialise(key_rotations)
+    if key_rotations := key_rotation_proofs.within(head.log, head.checkpoint.size):
+        yield "handovers.json", key_rotation_proofs.serialise(key_rotations)
     if keys := [note.Verifier(head.log.origin, public_key) for public_key in head.keys]:
         yield "key", "".join(f"{key.line}\n" for key in keys).encode()
-    for part in queries.files(scope, head, sorted(machine_form.TEXTS)):
+    for part in queries.files(scope, head, sorted(entry_json.TEXTS)):
         yield f"parts/{part.index}/{part.name}", part.body or b""
     tree = Tree(queries.leaves(head))
     root = tree.root.hex()

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from flask import render_template
 
-from micro_projects.disclosure.checking import printed
+from micro_projects.disclosure.browser_verification import assets
 from micro_projects.kernel.refusal import N_
 from micro_projects.verification.evidence.blueprint import bp
 from micro_projects.web.access import allow
@@ -41,5 +41,5 @@ def check_bundle() -> str:
     english = language() == "en"
     bundle_messages = {key: in_english(text) if english else text for key, text in MESSAGES.items()}
     return render_template(
-        "disclosure/check_bundle.html", messages=printed.get_messages(language()) | bundle_messages
+        "disclosure/check_bundle.html", messages=assets.get_messages(language()) | bundle_messages
     )

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import click
 
-from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.verification.evidence import bundle, queries
 
 
@@ -37,7 +37,8 @@ def evidence(code: str, output: Path, size: int | None) -> None:
     partial_path.replace(output)
     newest = heads[-1]
     lines = [
-        cosignature.line for cosignature in log_queries.cosignatures(newest.log.id, newest.checkpoint.size)
+        cosignature.line
+        for cosignature in signing_queries.cosignatures(newest.log.id, newest.checkpoint.size)
     ]
     cosignatures_path = output.with_name(f"{output.name}.cosignatures")
     cosignatures_path.unlink(missing_ok=True)  # cosignatures of another checkpoint would not match

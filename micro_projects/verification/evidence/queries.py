@@ -7,14 +7,14 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
-from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
@@ -34,7 +34,7 @@ from micro_projects.web.converters import discard_if_too_large, parse_typed_inte
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """LIKE patterns for the entry kinds without a subject that verification depends on."""
-SHARED = tuple(f"{kind}%" for kind in producing.SHARED)
+SHARED = tuple(f"{kind}%" for kind in export.SHARED)
 """LIKE patterns for the kinds of entry about other projects that verifying one project needs."""
 OF_SESSION = ("session.%", "motion.%", "lot.%", "redaction%")
 """LIKE patterns for the kinds that describe a council session without depending on its cycle's notices."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.disclosure.facts import part_words, places, values, view, words
+from micro_projects.disclosure.facts import context_labels, key_types, layout, part_labels, values
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions, load_vocabulary
 
@@ -21,31 +21,31 @@ def _collect_entries() -> dict[str, str]:
     """
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
-    entries |= {f"label:{key}": label for key, label in words.LABELS.items()}
-    entries |= {f"keyed-by:{key}": codes for key, codes in words.MAPS.items()}
-    entries |= {f"part:{name}": label for name, label in part_words.NAMES.items()}
-    entries |= {f"part:{stem}": label % {"n": ""} for stem, label in part_words.NUMBERED.items()}
+    entries |= {f"label:{key}": label for key, label in key_types.LABELS.items()}
+    entries |= {f"keyed-by:{key}": codes for key, codes in key_types.MAPS.items()}
+    entries |= {f"part:{name}": label for name, label in part_labels.NAMES.items()}
+    entries |= {f"part:{stem}": label % {"n": ""} for stem, label in part_labels.NUMBERED.items()}
     entries |= {f"subject:{kind}": label for kind, label in values.SUBJECTS.items()}
-    for position, labels in places.LABELS_AT.items():
+    for position, labels in context_labels.LABELS_AT.items():
         entries |= {f"label:{position}:{key}": label for key, label in labels.items()}
-    for key, (yes, no) in words.BOOLEANS.items():
+    for key, (yes, no) in key_types.BOOLEANS.items():
         entries |= {f"boolean:{key}:True": yes, f"boolean:{key}:False": no}
 
     formats = {
-        "money": words.MONEY,
-        "percent": places.SHARES,
-        "tenths": places.TENTHS,
-        "deadline": places.ENDS,
+        "money": key_types.MONEY,
+        "percent": context_labels.SHARES,
+        "tenths": context_labels.TENTHS,
+        "deadline": context_labels.ENDS,
         "month": {"month"},
         "subject": {"subject"},
         "part": {"parts"},
     }
     entries |= {f"format:{key}": name for name, keys in formats.items() for key in keys}
-    entries |= {f"format:{position}:{key}": "change" for position, key in places.CHANGES}
+    entries |= {f"format:{position}:{key}": "change" for position, key in context_labels.CHANGES}
 
     # Keys without a rank have rank 0 and are sorted by name.
-    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(view.FIRST, -100)}
-    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(view.LAST, 1)}
-    for position, columns in places.COLUMNS.items():
+    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(layout.FIRST, -100)}
+    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(layout.LAST, 1)}
+    for position, columns in context_labels.COLUMNS.items():
         entries |= {f"order:{position}:{key}": str(rank) for rank, key in enumerate(columns, -200)}
     return entries

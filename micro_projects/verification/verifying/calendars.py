@@ -8,7 +8,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
-from micro_projects.disclosure.periods.rules import (
+from micro_projects.disclosure.extensions.rules import (
     ExtendedPeriod,
     after_holidays,
     after_outage,
@@ -16,7 +16,7 @@ from micro_projects.disclosure.periods.rules import (
     from_posting,
     lost_days,
 )
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, Stated
 from micro_projects.verification.verifying.limits import MOST_DAYS
 
@@ -29,32 +29,32 @@ class NoZone(LookupError):  # noqa: N818 - reads as what it says
 
 def calendar_of(facts: dict[str, Any]) -> Calendar:
     """Build a `Calendar` from the facts of a `calendar.version` entry. Raises `Malformed` or `NoZone`."""
-    zone = shape.text(facts, "zone")
+    zone = strict_json.text(facts, "zone")
     if not _ZONE.fullmatch(zone):
-        raise shape.Malformed("zone")
+        raise strict_json.Malformed("zone")
     try:
         zone_info = ZoneInfo(zone)
     except (KeyError, OSError, ValueError):
         raise NoZone(zone) from None
-    table = shape.mapping(facts, "days")
-    days = {_parse_date(iso_date): shape.flag(table, iso_date) for iso_date in table}
+    table = strict_json.mapping(facts, "days")
+    days = {_parse_date(iso_date): strict_json.flag(table, iso_date) for iso_date in table}
     years, provisional = (frozenset(_parse_years(facts, key)) for key in ("years", "provisional"))
-    return Calendar(days, years, provisional, zone_info, shape.text(facts, "version"))
+    return Calendar(days, years, provisional, zone_info, strict_json.text(facts, "version"))
 
 
 def parse_stated_period(entry: Entry) -> Stated | None:
     """Return the period stated in a notice entry, or None if it has none. Raises `Malformed` for invalid facts."""
-    period = shape.mapping(entry.facts, "period")
+    period = strict_json.mapping(entry.facts, "period")
     if period.get("days") is None:
         return None
     return Stated(
         entry.issued_at,
-        shape.text(period, "calendar"),
+        strict_json.text(period, "calendar"),
         _parse_day_count(period),
-        shape.instant(period, "ends_at"),
+        strict_json.instant(period, "ends_at"),
         _parse_optional_instant(period, "gate_confirmed_at"),
         _parse_optional_instant(period, "gate_unconfirmed_at"),
-        shape.flag(period, "provisional") if "provisional" in period else None,
+        strict_json.flag(period, "provisional") if "provisional" in period else None,
     )
 
 
@@ -66,7 +66,7 @@ def recompute_extension(
     `counted_by` is the calendar that `before` used. Raises `Malformed` for an unknown reason or invalid facts.
     """
     facts = entry.facts
-    reason = shape.text(facts, "extended_for")
+    reason = strict_json.text(facts, "extended_for")
     try:
         if reason in ("posted_late", "taken_down"):
             return from_posting(entry.issued_at, before.days, calendar)
@@ -77,20 +77,20 @@ def recompute_extension(
                 before.posted, before.ends, counted_by or calendar, calendar, entry.issued_at
             )
         if reason != "outage":
-            raise shape.Malformed("extended_for")
-        outage = shape.mapping(facts, "outage")
+            raise strict_json.Malformed("extended_for")
+        outage = strict_json.mapping(facts, "outage")
         bounds = (
-            shape.instant(outage, "starts_at"),
-            shape.instant(outage, "ends_at"),
+            strict_json.instant(outage, "starts_at"),
+            strict_json.instant(outage, "ends_at"),
             before.posted,
             before.ends,
         )
         by_whole_days = by_days(before.ends, lost_days(*bounds, calendar), calendar)
-        if shape.instant(facts, "ends_at") == by_whole_days.ends:
+        if strict_json.instant(facts, "ends_at") == by_whole_days.ends:
             return by_whole_days  # earlier releases added the days to the old end, however long the outage lasted
         return after_outage(*bounds, calendar)
     except (OverflowError, ValueError):
-        raise shape.Malformed("extended_for") from None
+        raise strict_json.Malformed("extended_for") from None
 
 
 def recompute_period(posted: datetime, days: int, calendar: Calendar) -> Period:
@@ -98,20 +98,20 @@ def recompute_period(posted: datetime, days: int, calendar: Calendar) -> Period:
     try:
         return notice_period(posted, days, calendar)
     except (OverflowError, ValueError):
-        raise shape.Malformed("days") from None
+        raise strict_json.Malformed("days") from None
 
 
 def _parse_day_count(facts: dict[str, Any]) -> int:
     """Return a period's `days`. Raises `Malformed` unless it is between 1 and `MOST_DAYS`."""
-    days = shape.number(facts, "days", 1)
+    days = strict_json.number(facts, "days", 1)
     if days > MOST_DAYS:
-        raise shape.Malformed("days")
+        raise strict_json.Malformed("days")
     return days
 
 
 def _parse_optional_instant(facts: dict[str, Any], key: str) -> datetime | None:
     """Return `facts[key]` as a datetime, or None if it is absent."""
-    return shape.instant(facts, key) if facts.get(key) is not None else None
+    return strict_json.instant(facts, key) if facts.get(key) is not None else None
 
 
 def _parse_date(iso_date: str) -> date:
@@ -119,12 +119,12 @@ def _parse_date(iso_date: str) -> date:
     try:
         return date.fromisoformat(iso_date)
     except ValueError:
-        raise shape.Malformed("days") from None
+        raise strict_json.Malformed("days") from None
 
 
 def _parse_years(facts: dict[str, Any], key: str) -> list[int]:
     """Return `facts[key]`. Raises `Malformed` unless it is a list of integers."""
-    years = shape.get_list(facts, key)
+    years = strict_json.get_list(facts, key)
     if not all(isinstance(year, int) and not isinstance(year, bool) for year in years):
-        raise shape.Malformed(key)
+        raise strict_json.Malformed(key)
     return years

@@ -8,9 +8,9 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.verification.verifying.heads import Head
-from micro_projects.verification.verifying.known import TrustedCheckpoint
 from micro_projects.verification.verifying.reading.record import LogSource
 from micro_projects.verification.verifying.tree import Tree
+from micro_projects.verification.verifying.trusted_checkpoints import TrustedCheckpoint
 
 KEPT = (
     "calendar.",

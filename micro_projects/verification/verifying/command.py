@@ -11,13 +11,13 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TextIO
 
-from micro_projects.verification.verifying import known, words
+from micro_projects.verification.verifying import messages, trusted_checkpoints
 from micro_projects.verification.verifying.case import VerificationRun
-from micro_projects.verification.verifying.examining import NAMES, examine
 from micro_projects.verification.verifying.limits import MOST_KEYS, MOST_NOTE
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.sources import open_record
 from micro_projects.verification.verifying.report import Report, Unreadable
+from micro_projects.verification.verifying.runner import NAMES, examine
 
 CLEAN, FAULTS, UNREADABLE = 0, 1, 2
 
@@ -26,7 +26,7 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
     """Run the verifier with the arguments `argv`, print the report and return the exit status."""
     out, err = out or sys.stdout, err or sys.stderr
     args = _build_parser().parse_args(argv)
-    language = words.choose_language(args.lang)
+    language = messages.choose_language(args.lang)
     if isinstance(out, io.TextIOWrapper):  # redirected output on Windows accepts only its code page
         out.reconfigure(encoding="utf-8" if args.json else None, errors="backslashreplace")
     try:
@@ -66,7 +66,7 @@ def verify(
 
     `at_least` lists known checkpoints and `witness` lists key lines or files. Progress is drawn on `to`.
     """
-    checkpoints = tuple(known.read(argument) for argument in at_least)
+    checkpoints = tuple(trusted_checkpoints.read(argument) for argument in at_least)
     keys = tuple(line for argument in witness for line in _read_key_lines(argument))
     record = open_record(what)
     try:
@@ -80,22 +80,25 @@ def lines(report: Report, language: str) -> list[str]:
     """Format the report as text lines: faults, unchecked items, counts and the verdict."""
     colon = "：" if language == "zh" else ": "
     output = [
-        f"{check}: {words.printable(fault.where)}: {words.format_message(words.WORDS, fault.code, language, fault.facts)}"
+        f"{check}: {messages.printable(fault.where)}: "
+        f"{messages.format_message(messages.WORDS, fault.code, language, fault.facts)}"
         for check, fault in report.faults
     ]
-    prefix = words.format_message(words.FRAME, "cannot", language, {})
+    prefix = messages.format_message(messages.FRAME, "cannot", language, {})
     output += [
-        f"? {check}: {words.printable(unchecked.where)}: {prefix}{colon}{words.format_message(words.WORDS, unchecked.code, language, unchecked.facts)}"
+        f"? {check}: {messages.printable(unchecked.where)}: "
+        f"{prefix}{colon}{messages.format_message(messages.WORDS, unchecked.code, language, unchecked.facts)}"
         for check, unchecked in report.cannots
     ]
     output += [
-        words.format_message(words.FRAME, "log", language, {"log": log, **log_facts})
+        messages.format_message(messages.FRAME, "log", language, {"log": log, **log_facts})
         for log, log_facts in report.logs.items()
     ]
     counts = ", ".join(
-        f"{words.format_message(words.CHECKS, name, language, {})} {report.checked[name]}" for name in NAMES
+        f"{messages.format_message(messages.CHECKS, name, language, {})} {report.checked[name]}"
+        for name in NAMES
     )
-    output.append(f"{words.format_message(words.FRAME, 'checked', language, {})}{colon}{counts}")
+    output.append(f"{messages.format_message(messages.FRAME, 'checked', language, {})}{colon}{counts}")
     codes = {unchecked.code for _check, unchecked in report.cannots}
     qualified_verdict = "clean_unproved" if "key_unproved" in codes else "clean_but"
     verdict = "faults" if report.faults else qualified_verdict if report.cannots else "clean"
@@ -104,7 +107,7 @@ def lines(report: Report, language: str) -> list[str]:
         "unsigned_missing" if report.faults else "only_hashes"
     )  # a caveat that may explain the verdict
     closing = [
-        words.format_message(words.FRAME, code, language, {"count": count})
+        messages.format_message(messages.FRAME, code, language, {"count": count})
         for code in (verdict, *codes & {coverage_code})
     ]
     output.append(("" if language == "zh" else " ").join(closing))
@@ -118,7 +121,7 @@ def as_json(report: Report, language: str) -> dict[str, object]:
         """Return one verifier fault or unchecked item as a JSON object with its check, location, translated message
         and code.
         """
-        message = words.format_message(words.WORDS, code, language, facts)
+        message = messages.format_message(messages.WORDS, code, language, facts)
         return {"check": check, "where": where, "what": message, "code": code}
 
     return {
@@ -132,14 +135,14 @@ def as_json(report: Report, language: str) -> dict[str, object]:
 
 def _print_unreadable(error: Unreadable, language: str, json_output: bool, out: TextIO, err: TextIO) -> None:
     """Print why the input is unreadable: as JSON on `out` if `json_output`, otherwise as one line on `err`."""
-    message = words.format_message(words.WORDS, error.code, language, error.facts)
+    message = messages.format_message(messages.WORDS, error.code, language, error.facts)
     if json_output:
         payload = {"where": error.where, "what": message, "code": error.code}
         json.dump({"ok": False, "unreadable": payload}, out, ensure_ascii=False, indent=1)
         out.write("\n")
     else:
-        prefix = words.format_message(words.FRAME, "unreadable", language, {})
-        err.write(f"{prefix}: {words.printable(error.where)}: {message}\n")
+        prefix = messages.format_message(messages.FRAME, "unreadable", language, {})
+        err.write(f"{prefix}: {messages.printable(error.where)}: {message}\n")
 
 
 def _read_key_lines(key_or_path: str) -> list[str]:
@@ -191,5 +194,5 @@ def _build_parser() -> argparse.ArgumentParser:
         help="a witness's public key line, or a file of key lines (repeatable)",
     )
     parser.add_argument("--json", action="store_true", help="print the report as JSON")
-    parser.add_argument("--lang", choices=words.LANGUAGES, help="language of the report")
+    parser.add_argument("--lang", choices=messages.LANGUAGES, help="language of the report")
     return parser

@@ -12,14 +12,14 @@ from hashlib import sha256
 from typing import Any
 
 from micro_projects.kernel.tlog import checkpoint, merkle, note
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 
 
 def parse_handovers(raw: bytes) -> list[Any]:
     """Parse the unverified key rotation proofs from `/log/<log>/handovers`; return an empty list if malformed."""
     try:
-        return shape.get_list(shape.load(raw), "handovers")
-    except shape.Malformed:
+        return strict_json.get_list(strict_json.load(raw), "handovers")
+    except strict_json.Malformed:
         return []
 
 
@@ -27,8 +27,8 @@ def list_claimed_keys(handovers: Sequence[Any]) -> list[note.Verifier]:
     """Return the keys that a log's key rotation proofs claim as their signers, unverified."""
     keys: list[note.Verifier] = []
     for handover in handovers:
-        with suppress(shape.Malformed, note.BadNote):
-            keys += [note.parse_key(line) for line in shape.texts(handover, "keys")]
+        with suppress(strict_json.Malformed, note.BadNote):
+            keys += [note.parse_key(line) for line in strict_json.texts(handover, "keys")]
     return keys
 
 
@@ -41,9 +41,9 @@ def follow(
     """
     added_keys: dict[note.Verifier, int] = {}
     for handover in handovers:
-        with suppress(shape.Malformed, note.BadNote):
+        with suppress(strict_json.Malformed, note.BadNote):
             index, keys = (
-                shape.number(shape.mapping(handover, "disclosure"), "index"),
+                strict_json.number(strict_json.mapping(handover, "disclosure"), "index"),
                 [*trusted, *added_keys],
             )
             if index >= since and (key := _verify_added_key(handover, index, keys)) and key not in keys:
@@ -57,21 +57,22 @@ def _verify_added_key(handover: Any, index: int, keys: Sequence[note.Verifier]) 
 
     Raises `BadNote` unless one of the trusted `keys` signed its checkpoint.
     """
-    head = checkpoint.parse(note.open_note(shape.text(handover, "checkpoint"), keys).text)
-    form = shape.mapping(handover, "disclosure")
-    entry, manifest = shape.text(form, "entry").encode(), shape.text(form, "manifest").encode()
-    proof = [shape.hash_of(node, "proof") for node in shape.texts(handover, "proof")]
-    part = shape.mapping(shape.mapping(form, "parts"), "facts")
-    facts, fields = shape.text(part, "text").encode(), shape.load(entry)
+    head = checkpoint.parse(note.open_note(strict_json.text(handover, "checkpoint"), keys).text)
+    form = strict_json.mapping(handover, "disclosure")
+    entry, manifest = strict_json.text(form, "entry").encode(), strict_json.text(form, "manifest").encode()
+    proof = [strict_json.hash_of(node, "proof") for node in strict_json.texts(handover, "proof")]
+    part = strict_json.mapping(strict_json.mapping(form, "parts"), "facts")
+    facts, fields = strict_json.text(part, "text").encode(), strict_json.load(entry)
     hashes = {
-        shape.text(line, "name"): line.get("hash") for line in shape.get_list(shape.load(manifest), "parts")
+        strict_json.text(line, "name"): line.get("hash")
+        for line in strict_json.get_list(strict_json.load(manifest), "parts")
     }
-    key = note.parse_key(shape.text(shape.load(facts), "key_line"))
+    key = note.parse_key(strict_json.text(strict_json.load(facts), "key_line"))
     is_valid = (
         merkle.verify_inclusion(merkle.leaf_hash(entry), index, head.size, proof, head.root)
-        and shape.text(fields, "kind") == "log.key_added"
-        and shape.text(fields, "content") == f"sha256:{sha256(manifest).hexdigest()}"
-        and hashes.get("facts") == sha256(shape.digest(part, "salt") + facts).hexdigest()
+        and strict_json.text(fields, "kind") == "log.key_added"
+        and strict_json.text(fields, "content") == f"sha256:{sha256(manifest).hexdigest()}"
+        and hashes.get("facts") == sha256(strict_json.digest(part, "salt") + facts).hexdigest()
         and key.name == head.origin
     )
     return key if is_valid else None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.verification.verifying import shape, unsigned
+from micro_projects.verification.verifying import strict_json, unsigned
 from micro_projects.verification.verifying.case import KEPT, Log, VerificationRun
 from micro_projects.verification.verifying.checks.content import content
 from micro_projects.verification.verifying.checks.leaf import entry_of
@@ -45,16 +45,16 @@ def _load_entry(case: VerificationRun, log: Log, report: Report, raw_entry: RawE
         report.add("leaf", [raw_entry.raw])
         return 0
     try:
-        form = shape.mapping(shape.load(raw_entry.raw))
+        form = strict_json.mapping(strict_json.load(raw_entry.raw))
         entry = report.take("leaf", entry_of(log, raw_entry.at, raw_entry.where, form))
-    except shape.Malformed as error:
+    except strict_json.Malformed as error:
         report.add("leaf", [fault(raw_entry.where, "malformed", key=error.key)])
         return 0
     if entry is None:
         return 0
     try:
         report.add("content", content(case.record, log, entry, form))
-    except shape.Malformed as error:
+    except strict_json.Malformed as error:
         report.add("content", [fault(raw_entry.where, "malformed", key=error.key)])
     if entry.kind.startswith(KEPT) or entry.supersedes is not None:
         log.entries[entry.index] = entry

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from micro_projects.execution.funds.rules import FLOWS
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import ReportLine, fault
 
 MONTH, YEAR = "money.month", "money.year"
@@ -84,15 +84,15 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
             return
         if entry.kind == MONTH:
             published = [
-                posting_of(posting, shape.text(posting, "subject"))
-                for posting in shape.get_list(facts, "postings")
+                posting_of(posting, strict_json.text(posting, "subject"))
+                for posting in strict_json.get_list(facts, "postings")
             ]
             ledger.months.append((entry, max([ledger.last, *(posting.number for posting in published)])))
             for posting in published:
                 if ledger.monthly.setdefault(posting.number, posting) != posting:
                     yield fault(entry.where, "posting_other", number=posting.number)
             return
-        for line in shape.get_list(facts, "postings"):
+        for line in strict_json.get_list(facts, "postings"):
             posting = posting_of(line, entry.subject)
             if entry.kind != f"money.{posting.act}":
                 yield fault(entry.where, "posting_act", number=posting.number)
@@ -104,7 +104,7 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
             ledger.last = max(ledger.last, posting.number)
             ledger.postings[posting.number], ledger.where[posting.number] = posting, entry
             if posting.act == "bring":
-                ledger.brought.append((entry, shape.text(facts, "carried_from"), posting.fen))
+                ledger.brought.append((entry, strict_json.text(facts, "carried_from"), posting.fen))
 
     return check_each_entry(case, collect_postings, "money.")
 
@@ -113,7 +113,7 @@ def cycle_of(entry: Entry) -> str:
     """Return the cycle code of a money entry, from its facts or else its subject's code."""
     assert entry.facts is not None
     if "cycle" in entry.facts:
-        return shape.text(entry.facts, "cycle")
+        return strict_json.text(entry.facts, "cycle")
     kind, _, code = entry.subject.partition(":")
     match = _CYCLE_PREFIX.fullmatch(code)
     return code if kind == "cycle" or match is None else match[1]
@@ -122,10 +122,10 @@ def cycle_of(entry: Entry) -> str:
 def posting_of(line: Any, subject: str) -> Posting:
     """Parse one posting from an entry's facts. Raises `Malformed` if it is invalid."""
     return Posting(
-        shape.number(line, "number", 1),
-        shape.text(line, "act"),
-        shape.text(line, "from"),
-        shape.text(line, "to"),
-        shape.number(line, "fen", 1),
+        strict_json.number(line, "number", 1),
+        strict_json.text(line, "act"),
+        strict_json.text(line, "from"),
+        strict_json.text(line, "to"),
+        strict_json.number(line, "fen", 1),
         subject,
     )

@@ -9,7 +9,7 @@ from fractions import Fraction
 from typing import Any
 
 from micro_projects.kernel.refusal import Refused
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.limits import MOST_BALLOTS, MOST_PROJECTS
 from micro_projects.voting.counting import Ballot, Project, RoundData, Ties, count, distinct
 from micro_projects.voting.freezing.terms import COUNTED_AS, borda_top, compute_threshold, counting_rule
@@ -67,17 +67,18 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
 def _parse_terms(frozen: dict[str, Any]) -> Terms:
     """Parse a round's ballot form, costs and limits from its frozen facts. Raises `Malformed`."""
     costs = {
-        shape.text(line, "code"): shape.number(line, "cost") for line in shape.get_list(frozen, "projects")
+        strict_json.text(line, "code"): strict_json.number(line, "cost")
+        for line in strict_json.get_list(frozen, "projects")
     }
-    form = shape.text(frozen, "form")
+    form = strict_json.text(frozen, "form")
     if form not in COUNTED_AS:
-        raise shape.Malformed("form")
+        raise strict_json.Malformed("form")
     return Terms(
         form,
         costs,
-        shape.number(frozen, "most"),
+        strict_json.number(frozen, "most"),
         _get_optional_int(frozen, "points"),
-        shape.number(frozen, "budget"),
+        strict_json.number(frozen, "budget"),
     )
 
 
@@ -95,14 +96,14 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
     `lot` holds the tie-break ranks: None if no draw was prepared, and empty if its order is unknown. Raises
     `Refused` or `ValueError` if the rules are inconsistent.
     """
-    lines = shape.get_list(frozen, "projects")
+    lines = strict_json.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
-        raise shape.Malformed("projects")
+        raise strict_json.Malformed("projects")
     terms = _parse_terms(frozen)
     rule = counting_rule(
-        shape.text(frozen, "rule"),
+        strict_json.text(frozen, "rule"),
         least_score(frozen, len(ballots)),
-        [(shape.text(line, "code"), shape.text(line, "group")) for line in lines],
+        [(strict_json.text(line, "code"), strict_json.text(line, "group")) for line in lines],
         _get_optional_int(frozen, "overshoot"),
         _get_optional_int(frozen, "add_step"),
     )
@@ -128,15 +129,15 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
 
 def least_score(frozen: dict[str, Any], ballots: int) -> int | None:
     """Return the minimum winning score under the frozen terms for this many ballots, or None if there is none."""
-    floor = None if frozen.get("least_floor") is None else shape.number(frozen, "least_floor")
+    floor = None if frozen.get("least_floor") is None else strict_json.number(frozen, "least_floor")
     return compute_threshold(
-        shape.text(frozen, "rule"), floor, _get_optional_int(frozen, "least_share"), ballots
+        strict_json.text(frozen, "rule"), floor, _get_optional_int(frozen, "least_share"), ballots
     )
 
 
 def _get_optional_int(frozen: dict[str, Any], name: str) -> int:
     """Return the integer `name` from a voting round's frozen rules, or 0 if it is absent."""
-    return shape.number(frozen, name) if frozen.get(name) is not None else 0
+    return strict_json.number(frozen, name) if frozen.get(name) is not None else 0
 
 
 def _parse_points(text: str) -> int | Fraction:
@@ -146,5 +147,5 @@ def _parse_points(text: str) -> int | Fraction:
     except (ValueError, ZeroDivisionError):
         points = None
     if points is None:
-        raise shape.Malformed("points")
+        raise strict_json.Malformed("points")
     return int(points) if points.denominator == 1 else points

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import LEAVES, Entry, Log, VerificationRun
 from micro_projects.verification.verifying.limits import MOST_LEAVES
 from micro_projects.verification.verifying.report import ReportLine, fault, report_unchecked
@@ -19,8 +19,12 @@ from micro_projects.verification.verifying.tree import HASH, Tree
 def add_unsigned_leaves(case: VerificationRun, log: Log) -> None:
     """Extend a log's tree with the unsigned leaves listed by its successor, which must already be loaded."""
     for first_entry in case.of("log.begun"):
-        with suppress(shape.Malformed):  # reported by `check_unsigned_entries`
-            if first_entry.leaves and log.tree and shape.text(first_entry.facts, "predecessor") == log.id:
+        with suppress(strict_json.Malformed):  # reported by `check_unsigned_entries`
+            if (
+                first_entry.leaves
+                and log.tree
+                and strict_json.text(first_entry.facts, "predecessor") == log.id
+            ):
                 first, held_size = _get_unsigned_range(first_entry)
                 if first <= log.size < held_size:
                     log.tree = Tree(log.tree.levels[0] + first_entry.leaves[HASH * (log.size - first) :])
@@ -31,11 +35,11 @@ def _get_unsigned_range(first_entry: Entry) -> tuple[int, int]:
     `log.begun` entry lists. Raises `Malformed` if the list is invalid.
     """
     held_size, (count, rest) = (
-        shape.number(first_entry.facts, "held_size"),
+        strict_json.number(first_entry.facts, "held_size"),
         divmod(len(first_entry.leaves), HASH),
     )
     if rest or count > held_size or (count and held_size > MOST_LEAVES):
-        raise shape.Malformed(LEAVES)
+        raise strict_json.Malformed(LEAVES)
     return held_size - count, held_size
 
 
@@ -45,14 +49,14 @@ def check_unsigned_entries(case: VerificationRun, begun: Entry) -> Iterator[Repo
 
     They are unchecked; a checkpoint older than the successor implies is a fault.
     """
-    if "held_size" not in shape.mapping(begun.facts):
+    if "held_size" not in strict_json.mapping(begun.facts):
         return
-    name, (first, held_size) = shape.text(begun.facts, "predecessor"), _get_unsigned_range(begun)
+    name, (first, held_size) = strict_json.text(begun.facts, "predecessor"), _get_unsigned_range(begun)
     predecessor = case.logs.get(name)
     signed_size = (
         predecessor.head.size
         if predecessor and predecessor.head
-        else shape.number(begun.facts, "signed_size")
+        else strict_json.number(begun.facts, "signed_size")
     )
     if predecessor and begun.leaves and signed_size < first:
         yield fault(case.record.where(name, "checkpoint"), "older", size=signed_size, known=first)

@@ -11,10 +11,10 @@ from pathlib import Path
 import click
 
 from micro_projects.kernel.tlog import note
-from micro_projects.verification.witnessing import answering, words
-from micro_projects.verification.witnessing.accepting import NotSigned
-from micro_projects.verification.witnessing.memory import WitnessState
-from micro_projects.verification.witnessing.watching import submit_cosignature, witness_log
+from micro_projects.verification.witnessing import http_server, messages
+from micro_projects.verification.witnessing.cosigning import NotSigned
+from micro_projects.verification.witnessing.polling import submit_cosignature, witness_log
+from micro_projects.verification.witnessing.state_store import WitnessState
 
 STATE = (
     Path(os.environ.get("XDG_STATE_HOME", "") or Path.home() / ".local" / "state") / "micro-projects-witness"
@@ -60,7 +60,7 @@ def witness(
     except note.BadNote as error:
         raise click.BadParameter(str(error), param_hint="--name") from None
     if is_new:
-        click.echo(words.format_message(words.MINE, language), err=True)
+        click.echo(messages.format_message(messages.MINE, language), err=True)
         click.echo(memory.line, err=True)
     if port is not None:
         _run_server(memory, port, language)
@@ -78,15 +78,15 @@ def _witness_once(memory: WitnessState, url: str, key: str, only_print: bool, la
     try:
         result = witness_log(memory, url, _get_unix_time, key=key)
         for fingerprint in result.trusted:
-            click.echo(words.format_message(words.TRUSTED, lang, result.log, fingerprint), err=True)
-        click.echo(words.format_message(words.SEEN, lang, result.log, result.size), err=True)
+            click.echo(messages.format_message(messages.TRUSTED, lang, result.log, fingerprint), err=True)
+        click.echo(messages.format_message(messages.SEEN, lang, result.log, result.size), err=True)
         if only_print:
             click.echo(result.line, nl=False)
         else:
             submit_cosignature(result, url)
-            click.echo(words.format_message(words.LEFT, lang), err=True)
+            click.echo(messages.format_message(messages.LEFT, lang), err=True)
     except NotSigned as refused:
-        click.echo(words.format_message(words.WHY[refused.code], lang, refused.detail), err=True)
+        click.echo(messages.format_message(messages.WHY[refused.code], lang, refused.detail), err=True)
         return 2 if refused.code in ("unreachable", "unreadable", "no_log") else 1
     return 0
 
@@ -94,10 +94,12 @@ def _witness_once(memory: WitnessState, url: str, key: str, only_print: bool, la
 def _run_server(memory: WitnessState, port: int, lang: str) -> None:
     """Run the witness HTTP server on `port` until interrupted."""
     try:
-        server = answering.server(memory, port, _get_unix_time)
+        server = http_server.server(memory, port, _get_unix_time)
     except OSError as error:
         raise click.BadParameter(f"{port}: {error.strerror}; give another", param_hint="--serve") from None
-    click.echo(words.format_message(words.SERVING, lang, f"http://127.0.0.1:{server.server_port}"), err=True)
+    click.echo(
+        messages.format_message(messages.SERVING, lang, f"http://127.0.0.1:{server.server_port}"), err=True
+    )
     server.serve_forever()
 
 

@@ -11,8 +11,8 @@ from typing import NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles.pack import KINDS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tuples import unpacks_until
@@ -101,7 +101,7 @@ def build_filter_options(place_id: int, lines: Sequence[BallotLine]) -> FilterOp
         return FilterOptions([], [], [])
     grids = [
         grid.name
-        for grid in places.grids(place_id)
+        for grid in place_queries.grids(place_id)
         if any(mentions_grid(line.location, grid.name) for line in lines)
     ]
     kinds = [(kind, _(label)) for kind, label in KINDS.items() if any(line.kind == kind for line in lines)]

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from flask import url_for
 
-from micro_projects.proposals.points import queries as point_queries
-from micro_projects.proposals.points import showing as point_showing
-from micro_projects.proposals.points.showing import MapDisplay, Row
+from micro_projects.proposals.locations import display as location_display
+from micro_projects.proposals.locations import queries as location_queries
+from micro_projects.proposals.locations.display import MapDisplay, Row
 from micro_projects.voting.ballots.list import BallotItem, FilteredProjects, mentions_grid
 from micro_projects.voting.rounds.models import RoundProject
 
@@ -18,12 +18,12 @@ def on_ballot(listed: FilteredProjects) -> tuple[FilteredProjects, MapDisplay | 
     none to show). One query.
     """
     items = [*listed.items, *listed.kept]
-    points = point_queries.by_codes([item.code for item in items])
+    points = location_queries.by_codes([item.code for item in items])
     rows = [Row(number, item.code, item.title, f"#p-{item.code}") for number, item in enumerate(items, 1)]
-    project_map = point_showing.build_map_display(rows, points)
+    project_map = location_display.build_map_display(rows, points)
     if project_map is None:
         return listed, None
-    grids = point_showing.grid_names(points)
+    grids = location_display.grid_names(points)
     numbered = [
         _add_map_marker(item, number, grids.get(item.code, "")) for number, item in enumerate(items, 1)
     ]
@@ -52,8 +52,8 @@ def on_page(projects: Sequence[RoundProject]) -> MapDisplay | None:
         )
         for line in with_proposals
     ]
-    return point_showing.build_map_display(
-        rows, point_queries.by_codes([line.code for line in with_proposals])
+    return location_display.build_map_display(
+        rows, location_queries.by_codes([line.code for line in with_proposals])
     )
 
 

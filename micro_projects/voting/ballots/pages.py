@@ -1,9 +1,9 @@
 """Render the ballot pages for any channel: choose, filter, compare, review and confirmation.
 
-A channel's views describe their URLs and the voter in a `ChannelContext`, read a `BallotForm`, and respond with `render_ballot`
-(GET), `handle_ballot_step` (POST to `ChannelContext.choose`), or `cast` / `render_refused_ballot` (POST to `ChannelContext.cast`). `cast` redirects to `render_receipt`
-(GET of the same URL). Choices travel only in POST bodies: never in a URL, page title, log line or
-server-side store.
+A channel's views describe their URLs and the voter in a `ChannelContext`, read a `BallotForm`, and respond with
+`render_ballot` (GET), `handle_ballot_step` (POST to `ChannelContext.choose`), or `cast` / `render_refused_ballot`
+(POST to `ChannelContext.cast`). `cast` redirects to `render_receipt` (GET of the same URL). Choices travel only in
+POST bodies: never in a URL, page title, log line or server-side store.
 """
 
 from __future__ import annotations
@@ -16,20 +16,18 @@ from typing import Any
 
 from flask import Response, redirect, render_template
 
-from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting.ballots import continuity, kept
+from micro_projects.voting.ballots import continuity, map, queries, receipt_store
 from micro_projects.voting.ballots import list as ballot_list
-from micro_projects.voting.ballots import map as ballot_map
-from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.ballots.forms import WORD, BallotForm
-from micro_projects.voting.ballots.kept import StoredReceipt
 from micro_projects.voting.ballots.queries import BallotLine
+from micro_projects.voting.ballots.receipt_store import StoredReceipt
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, pages, rules
-from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import require_in_time, seems_closed
 from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.context import now
@@ -76,7 +74,7 @@ def render_ballot(
     if seems_closed(round_, now()):
         barred = DAYS_OWED
     open_ = in_time and not barred
-    lines = ballot_queries.lines(round_.id) if open_ and way.mine.voter else []
+    lines = queries.lines(round_.id) if open_ and way.mine.voter else []
     page_state = form.page.data
     key = continuity.derive_key(round_.code, way.voter_key)
     order = ballot_list.order(page_state.order, lines, continuity.make_shuffler(key))
@@ -85,9 +83,7 @@ def render_ballot(
         project_filter = ballot_list.build_filter(
             page_state.words, page_state.grid, page_state.kind, page_state.cost
         )
-    projects, map_ = ballot_map.on_ballot(
-        ballot_list.filter_projects(order, form, round_.form, project_filter)
-    )
+    projects, map_ = map.on_ballot(ballot_list.filter_projects(order, form, round_.form, project_filter))
     page = _render_page(
         "voting/ballots/vote.html",
         round_,
@@ -99,12 +95,12 @@ def render_ballot(
         items=projects.items,
         kept=projects.kept,
         map=map_,
-        texts=ballot_list.shorten_texts(ballot_queries.load_texts(round_.id)) if lines else {},
+        texts=ballot_list.shorten_texts(queries.load_texts(round_.id)) if lines else {},
         ballot_key=key,
         sought=project_filter,
         offered=ballot_list.build_filter_options(round_.place_id, lines),
         order=ballot_list.encode_order(order),
-        terms=ballot_queries.terms_of(round_, lines),
+        terms=queries.terms_of(round_, lines),
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
     return build_uncached_response(page, refused.refusal.status if refused else 200)
@@ -125,8 +121,8 @@ def render_review(
     """Render the review page, or the ballot with an error if the choices cannot be cast. Writes nothing."""
     if barred := rules.barred(round_.channels, way.channel, way.mine.channel):
         return render_ballot(round_, form, way, Refused(barred))
-    lines = ballot_queries.lines(round_.id)
-    terms = ballot_queries.terms_of(round_, lines)
+    lines = queries.lines(round_.id)
+    terms = queries.terms_of(round_, lines)
     try:
         require_in_time(round_, now())
         ballot = ballot_rules.require_ballot(terms, form.ballot(round_.form))
@@ -158,7 +154,7 @@ def _list_chosen_projects(lines: Sequence[BallotLine], ballot: Ballot) -> list[t
 
 def render_comparison(round_: Round, form: BallotForm, way: ChannelContext) -> Response:
     """Render two or three projects side by side, preserving the ballot's choices. More than three gives 422."""
-    lines = ballot_queries.lines(round_.id)
+    lines = queries.lines(round_.id)
     requested_codes = form.page.data.compared or form.named(round_.form)[: ballot_list.SIDE_BY_SIDE]
     compared = [line for line in lines if line.code in requested_codes]
     too_many = len(compared) > ballot_list.SIDE_BY_SIDE
@@ -174,7 +170,7 @@ def render_comparison(round_: Round, form: BallotForm, way: ChannelContext) -> R
         most=ballot_list.SIDE_BY_SIDE,
         rows=ballot_list.side_by_side(
             displayed_lines,
-            ballot_queries.load_redacted_texts(round_.id, [line.code for line in displayed_lines]),
+            queries.load_redacted_texts(round_.id, [line.code for line in displayed_lines]),
         ),
         shown=displayed_lines,
     )
@@ -193,15 +189,15 @@ def cast(round_: Round, way: ChannelContext, receipt: Receipt | None, word: str,
 
     Other clients get the page directly.
     """
-    receipt_url = kept.store_receipt(way.cast, round_.code, receipt, word, at)
+    receipt_url = receipt_store.store_receipt(way.cast, round_.code, receipt, word, at)
     if by_browser():
         return build_uncached_response(redirect(receipt_url, 303))
-    return render_receipt(round_, way, kept.build_receipt(round_.code, receipt, word))
+    return render_receipt(round_, way, receipt_store.build_receipt(round_.code, receipt, word))
 
 
 def redirect_to_receipt(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """Store the receipt in the session and redirect a signed-in voter's browser to `to`, without loading the round."""
-    kept.store_receipt(to, code, receipt, word, at)
+    receipt_store.store_receipt(to, code, receipt, word, at)
     return build_uncached_response(redirect(to, 303))
 
 

@@ -11,9 +11,9 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import ProposalVersion
-from micro_projects.proposals.proposal.withheld import redact_versions
+from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
 
@@ -66,7 +66,7 @@ def _select_ballot_lines(round_id: int) -> Executable:
             RoundProject.exclusive_group,
             func.coalesce(ProposalVersion.kind, ""),
             func.coalesce(ProposalVersion.location, ""),
-            func.coalesce(photos.first(RoundProject.proposal_id), ""),
+            func.coalesce(photo_queries.first(RoundProject.proposal_id), ""),
         )
         .outerjoin(ProposalVersion, _SAME_TEXT)
         .where(RoundProject.round_id == round_id, ~RoundProject.withdrawn)
@@ -87,7 +87,9 @@ def load_redacted_texts(round_id: int, codes: Sequence[str]) -> dict[str, Projec
 
 
 def load_texts(round_id: int) -> dict[str, ProjectText]:
-    """Return `load_redacted_texts` for all of a round's projects, loading whole versions only if there are redactions."""
+    """Return `load_redacted_texts` for all of a round's projects, loading whole versions only if there are
+    redactions.
+    """
     version = ProposalVersion
     query = select(
         RoundProject.code, version.problem, version.wish, version.beneficiaries, version.any_withheld

@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 from micro_projects.community.people.sign_in import sessions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
+from micro_projects.voting.ballots import receipt_store
 from micro_projects.voting.ballots.forms import BallotForm, SubmittedBallot
-from micro_projects.voting.ballots.kept import StoredReceipt
 from micro_projects.voting.ballots.pages import ChannelContext
+from micro_projects.voting.ballots.receipt_store import StoredReceipt
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import actions, casting, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
@@ -119,7 +119,7 @@ def was_cast(code: str) -> Any:
     """
     round_ = queries.round_or_404(code)
     context = _build_ballot_urls(round_)
-    receipt = kept.load_receipt(context.cast, now(), None)
+    receipt = receipt_store.load_receipt(context.cast, now(), None)
     if receipt is None or not _is_current_receipt(round_, receipt):
         return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
     return ballot_pages.render_receipt(round_, context, receipt)
@@ -144,7 +144,7 @@ def recorded(code: str) -> Any:
     """Show whether a ballot is recorded in the voter's name, never its content."""
     round_ = queries.round_or_404(code)
     voter_status = queries.get_voter_status(round_.id, get_actor().id)
-    receipt = kept.load_receipt(_build_ballot_urls(round_).cast, now(), None)
+    receipt = receipt_store.load_receipt(_build_ballot_urls(round_).cast, now(), None)
     page = render_template(
         "voting/ballots/recorded.html",
         round=round_,

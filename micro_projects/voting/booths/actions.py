@@ -8,20 +8,20 @@ from typing import NamedTuple
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.voting.codes import keys as code_keys
-from micro_projects.voting.codes import notifications as code_letters
+from micro_projects.voting.codes import notifications as code_notifications
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
-from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import casting, households, queries, rules
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -55,7 +55,7 @@ def open_shift(
     )
     db.session.add(shift)
     db.session.flush()
-    journal.write_audit_entry(by, "booth.open", round_.ref, now, shift=shift.number)
+    audit_trail.write_audit_entry(by, "booth.open", round_.ref, now, shift=shift.number)
     _disclose_shift("round.booth_opened", OPENED, round_, shift, now)
     return shift
 
@@ -70,7 +70,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
-    journal.write_audit_entry(by, "booth.close", round_.ref, now, shift=shift.number)
+    audit_trail.write_audit_entry(by, "booth.close", round_.ref, now, shift=shift.number)
     _disclose_shift("round.booth_closed", TAKEN_BACK if shift.taken_back else CLOSED, round_, shift, now)
 
 
@@ -144,6 +144,6 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "booth.check_in", round_.ref, now, shift=shift.number, entry=entry_id)
-    code_letters.checked_in(households.people_of(round_.id, [entry_id]), round_, shift, now)
+    audit_trail.write_audit_entry(by, "booth.check_in", round_.ref, now, shift=shift.number, entry=entry_id)
+    code_notifications.checked_in(households.people_of(round_.id, [entry_id]), round_, shift, now)
     return CheckedIn(base32.grouped(code, code_rules.BOOTH_GROUP), row.expires_at)

@@ -15,7 +15,7 @@ from micro_projects.voting.blueprint import bp
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes import ticket as code_ticket
-from micro_projects.voting.codes import typing as code_typing
+from micro_projects.voting.codes import validation as code_validation
 from micro_projects.voting.codes import views as code_views
 from micro_projects.voting.codes.forms import BoothCode
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
@@ -74,7 +74,7 @@ def tablet_typed(token: str) -> Any:
     if not form.validate():
         return _render_start_page(shift, form, 422)
     try:
-        checkin = code_typing.booth(shift, form.code.data)
+        checkin = code_validation.booth(shift, form.code.data)
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
         form.code.data, form.code.raw_data = "", None  # Do not show the input to the next voter.

@@ -12,7 +12,7 @@ from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.booths import actions as booth_actions
+from micro_projects.voting.booths import actions
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.booths.actions import CheckedIn
 from micro_projects.voting.codes import pages as code_pages
@@ -22,10 +22,10 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, OpenShift
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
-from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import enrolment, pages, queries
-from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -79,7 +79,7 @@ def open_booth(code: str) -> Any:
     round_, form, by = _require_booth_round(code), OpenShift(), get_actor()
     return handle_form(
         form,
-        lambda at: booth_actions.open_shift(
+        lambda at: actions.open_shift(
             by, round_, form.venue.data, _to_local_time(form.starts.data), _to_local_time(form.ends.data), at
         ),
         lambda refused: _render_shifts(round_, form, refused),
@@ -150,7 +150,7 @@ def check_in(code: str, number: int) -> Any:
     def check_in_voter(at: datetime) -> CheckedIn:
         """Check in the selected voter and return their one-time code."""
         recipient = code_queries.recipient(round_.id, request.form.get("entry", ""))
-        return booth_actions.check_in(by, round_, shift, recipient.entry_id, at)
+        return actions.check_in(by, round_, shift, recipient.entry_id, at)
 
     def show_code(checked_in: CheckedIn) -> Response:
         """Show the issued one-time code, by redirect for a browser."""
@@ -188,5 +188,5 @@ def close_booth(code: str, number: int) -> Any:
     round_, by = _require_booth_round(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     with publish() as at:
-        booth_actions.close_shift(by, round_, shift, at)
+        actions.close_shift(by, round_, shift, at)
     return redirect(url_for("voting.booth_shift", code=code, number=number), 303)

@@ -7,26 +7,23 @@ from datetime import datetime
 
 from sqlalchemy import func, select, update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.db import bulk
-from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.disclosure.extensions.rules import DAYS_OWED
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.tlog import merkle
-from micro_projects.voting.codes import keys as code_keys
-from micro_projects.voting.codes import notifications as code_letters
-from micro_projects.voting.codes import queries as code_queries
-from micro_projects.voting.codes import rules as code_rules
+from micro_projects.voting.codes import keys, notifications, queries, rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import Kind, VerifiedCode
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import casting, households, receipts
-from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round, RoundVoter
+from micro_projects.voting.rounds.outage_extension import require_in_time, seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -44,17 +41,17 @@ def issue(
     `again`, a voter's earlier code is cancelled; without it, `Refused` is raised if a voter already has one.
     """
     permit(by, "code.issue", round_.place_id, round_.path)
-    require(not round_.without_vote, code_rules.NO_LETTERS)
+    require(not round_.without_vote, rules.NO_LETTERS)
     require_printable(round_, now)
-    require(0 < len(codes) <= code_rules.MOST_LETTERS, code_rules.NOTHING_TO_PRINT)
-    require(_count_eligible(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)
+    require(0 < len(codes) <= rules.MOST_LETTERS, rules.NOTHING_TO_PRINT)
+    require(_count_eligible(round_.id, list(codes)) == len(codes), rules.HAS_PAPER)
     cancelled = _cancel_codes(round_.id, list(codes), now)
-    require(again or not cancelled, code_rules.LETTER_AGAIN)
-    code_keys.make()
-    macs = code_keys.letters(codes)
+    require(again or not cancelled, rules.LETTER_AGAIN)
+    keys.make()
+    macs = keys.letters(codes)
     run = CodeRun(
         round_id=round_.id,
-        number=code_queries.next_number(CodeRun, round_.id),
+        number=queries.next_number(CodeRun, round_.id),
         letters=len(codes),
         cancelled=cancelled,
         root=root_of(list(macs.values())),
@@ -66,10 +63,10 @@ def issue(
     rows = [(round_.id, entry, run.id, mac, False) for entry, mac in sorted(macs.items())]
     bulk.insert_rows(VotingCode, "round_id entry_id run_id mac used", rows)
     figures = {"run": run.number, "letters": run.letters, "cancelled": cancelled}
-    journal.write_audit_entry(by, "code.issue", round_.ref, now, **figures)
+    audit_trail.write_audit_entry(by, "code.issue", round_.ref, now, **figures)
     # A single letter is requested at the counter in a voter's name, so notify that voter.
     if len(codes) == 1:
-        code_letters.printed(households.people_of(round_.id, codes), round_, now)
+        notifications.printed(households.people_of(round_.id, codes), round_, now)
     disclose_about(
         round_,
         "round.codes_issued",
@@ -86,14 +83,14 @@ def require_printable(round_: Round, now: datetime) -> None:
     A letter states the closing time, so none is printed after it or while an outage is about to extend it.
     """
     require(not seems_closed(round_, now), DAYS_OWED)
-    code_rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
+    rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
 
 
 def _count_eligible(round_id: int, entries: list[int]) -> int:
     """Count the given entries that are on the round's roll and have not handed in a paper ballot."""
     query = select(func.count()).select_from(RoundVoter)
     query = query.where(RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries))
-    return db.session.scalar(query.where(~code_queries.ON_PAPER)) or 0
+    return db.session.scalar(query.where(~queries.ON_PAPER)) or 0
 
 
 def _cancel_codes(round_id: int, entries: list[int], now: datetime) -> int:
@@ -113,7 +110,7 @@ def _cancel_codes(round_id: int, entries: list[int], now: datetime) -> int:
 
 def root_of(macs: list[bytes]) -> bytes:
     """Return the Merkle root of a run's code HMACs. It is published so that codes added later can be detected."""
-    return merkle.root_of(merkle.leaf_hash(mac) for mac in code_rules.root_lines(macs))
+    return merkle.root_of(merkle.leaf_hash(mac) for mac in rules.root_lines(macs))
 
 
 # Casting
@@ -138,7 +135,7 @@ def cast_by_code(
     require_in_time(round_, now)
     entry_id = _USE_CODE_BY_KIND[proof.kind](round_.id, proof.id)
     receipt = casting.put_ballot(round_, entry_id, proof.kind, ballot, word, now, sheet=sheet)
-    journal.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
+    audit_trail.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
     return receipt
 
 
@@ -153,7 +150,7 @@ def _use_letter_code(round_id: int, code_id: int) -> int:
         .values(used=True)
         .returning(VotingCode.entry_id)
     )
-    return require_found(db.session.execute(statement).scalar(), code_rules.CANCELLED)
+    return require_found(db.session.execute(statement).scalar(), rules.CANCELLED)
 
 
 def _use_checkin(round_id: int, checkin_id: int) -> int:
@@ -172,7 +169,7 @@ def _use_checkin(round_id: int, checkin_id: int) -> int:
     entry_id = db.session.execute(statement).scalar()
     if entry_id is None:
         was_used = db.session.scalar(select(BoothCheckin.used).where(BoothCheckin.id == checkin_id))
-        raise Refused(code_rules.USED if was_used else code_rules.LAPSED)
+        raise Refused(rules.USED if was_used else rules.LAPSED)
     return entry_id
 
 

@@ -10,19 +10,16 @@ from flask import Response, request
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.codes import actions as code_actions
-from micro_projects.voting.codes import pages as code_pages
-from micro_projects.voting.codes import printing as code_printing
+from micro_projects.voting.codes import actions, pages, printing, rules
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, Letters
 from micro_projects.voting.codes.models import CodeRun
 from micro_projects.voting.codes.queries import Recipient, Voter
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
-from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import enrolment, queries
-from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
@@ -42,7 +39,7 @@ def _require_letter_round(code: str) -> Round:
     """
     round_ = queries.round_or_404(code)
     permit(get_actor(), "code.issue", round_.place_id, round_.path)
-    require("letter_code" in round_.channels.split() and not round_.without_vote, code_rules.NO_LETTERS)
+    require("letter_code" in round_.channels.split() and not round_.without_vote, rules.NO_LETTERS)
     enrolment.require_whole(round_)
     return round_
 
@@ -52,13 +49,13 @@ def _render_letters_page(
 ) -> Response:
     """Render the voting letters page: print runs, counts per grid and voter search."""
     runs = code_queries.runs(round_.id)
-    return code_pages.render_voter_search(
+    return pages.render_voter_search(
         "voting/code_letters.html",
         round_,
         form,
         voters,
         refused,
-        may_print=code_rules.before_closing(round_.state, get_closing_time(round_, now()), now()),
+        may_print=rules.before_closing(round_.state, get_closing_time(round_, now()), now()),
         owed=seems_closed(round_, now()),
         areas=code_queries.areas(round_.id),
         counts=code_queries.count_codes(round_.id),
@@ -106,7 +103,7 @@ def print_again(code: str, number: int) -> Any:
 def find_for_letter(code: str) -> Any:
     """Search for voters by household or ID number. Uses POST so that neither appears in a URL."""
     round_, form = _require_letter_round(code), FindVoter()
-    return _render_letters_page(round_, form, code_pages.search_voters(round_.id, form))
+    return _render_letters_page(round_, form, pages.search_voters(round_.id, form))
 
 
 @bp.post("/rounds/<code>/letters/one")
@@ -126,7 +123,7 @@ def _require_no_newer_run(round_: Round, form: Letters) -> None:
     prints only once.
     """
     newest = code_queries.next_number(CodeRun, round_.id) - 1
-    require(form.seen.data == str(newest), code_rules.LETTER_AGAIN)
+    require(form.seen.data == str(newest), rules.LETTER_AGAIN)
 
 
 def _issue_and_print(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
@@ -134,11 +131,11 @@ def _issue_and_print(round_: Round, recipients: Sequence[Recipient], *, is_repri
 
     Typesetting is slow, so it happens before the write transaction.
     """
-    code_actions.require_printable(round_, now())
-    require(recipients, code_rules.NOTHING_TO_PRINT)
+    actions.require_printable(round_, now())
+    require(recipients, rules.NOTHING_TO_PRINT)
     codes = {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in recipients}
-    pdf = code_printing.letters(round_, recipients, codes, now())
+    pdf = printing.letters(round_, recipients, codes, now())
     by = get_actor()
     with begin_write() as at:
-        run = code_actions.issue(by, round_, codes, at, again=is_reprint)
-    return code_printing.build_pdf_response(pdf, f"{round_.code}-letters-{run.number}")
+        run = actions.issue(by, round_, codes, at, again=is_reprint)
+    return printing.build_pdf_response(pdf, f"{round_.code}-letters-{run.number}")

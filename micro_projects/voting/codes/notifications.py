@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round

@@ -10,7 +10,7 @@ from flask import Response, render_template
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import pages as ballot_pages
-from micro_projects.voting.codes import queries as code_queries
+from micro_projects.voting.codes import queries
 from micro_projects.voting.codes.forms import FindVoter
 from micro_projects.voting.codes.queries import Voter
 from micro_projects.voting.rounds import pages, rules
@@ -34,7 +34,7 @@ def render_voter_search(
         crumbs=pages.breadcrumbs(round_),
         form=form,
         voters=voters,
-        most_found=code_queries.MOST_FOUND,
+        most_found=queries.MOST_FOUND,
         channels=rules.CHANNELS,
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         **context,
@@ -47,9 +47,7 @@ def search_voters(round_id: int, form: FindVoter) -> list[Voter]:
     if not form.validate():
         return []
     number = (form.national_id.data or "").upper()
-    return code_queries.voters(
-        round_id, national_id=number, household=text.clean_line(form.household.data or "")
-    )
+    return queries.voters(round_id, national_id=number, household=text.clean_line(form.household.data or ""))
 
 
 def set_no_referrer(answer: Response) -> Response:

@@ -9,15 +9,15 @@ from typing import Any
 from flask import Response, current_app
 from flask_babel import gettext as _
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel import base32
 from micro_projects.kernel.hostnames import readable
 from micro_projects.voting import secrecy
 from micro_projects.voting.codes.queries import Recipient
 from micro_projects.voting.codes.rules import LETTER_GROUP
-from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import last_minute, moment
@@ -31,7 +31,7 @@ ADDRESS = "/vote"
 
 def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], now: datetime) -> bytes:
     """Return the PDF of these voters' letters; `codes` is keyed by roll entry id. Two queries, about 10 ms a page."""
-    names = people.secrets([recipient.person_id for recipient in to], "name")
+    names = people_queries.secrets([recipient.person_id for recipient in to], "name")
     with force_chinese():
         data = _build_common_texts(round_, now)
         data["letters"] = [

@@ -21,7 +21,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.roll.households import list_spellings
@@ -29,9 +29,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.tables.kinds import compact
-from micro_projects.voting.codes import keys as code_keys
-from micro_projects.voting.codes import rules as code_rules
+from micro_projects.tables.cell_types import compact
+from micro_projects.voting.codes import keys, rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
 from micro_projects.voting.rounds.households import (
@@ -187,7 +186,7 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
     """
     query = _select_recipients(round_id, row_of(round_id, RollEntry.id))
     row = db.session.execute(query.where(RollEntry.code == entry_code)).first()
-    return Recipient(*require_found(row, code_rules.NO_VOTER))
+    return Recipient(*require_found(row, rules.NO_VOTER))
 
 
 def _select_recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
@@ -279,7 +278,7 @@ def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
 def run_or_404(round_id: int, number: int) -> CodeRun:
     """Return the round's print run with this number. Raises `Refused` (404) if there is none."""
     query = select(CodeRun).where(CodeRun.round_id == round_id, CodeRun.number == number)
-    return require_found(db.session.scalar(query), code_rules.NO_RUN)
+    return require_found(db.session.scalar(query), rules.NO_RUN)
 
 
 def next_number(table: Any, round_id: int) -> int:
@@ -292,7 +291,7 @@ def next_number(table: Any, round_id: int) -> int:
 
 def find_letter_code(code: str) -> VotingCode | None:
     """Return the stored code matching a plaintext letter code, even if cancelled, or None."""
-    mac = code_keys.letter(code)
+    mac = keys.letter(code)
     return None if mac is None else db.session.scalar(select(VotingCode).where(VotingCode.mac == mac))
 
 
@@ -321,7 +320,9 @@ class Voter(NamedTuple):
 
 def _find_person_by_id_number(number: str) -> int | None:
     """Return the id of the person with this ID number, tried as typed and then normalised, or None."""
-    return people.person_with("national_id", number) or people.person_with("national_id", compact(number))
+    return people_queries.person_with("national_id", number) or people_queries.person_with(
+        "national_id", compact(number)
+    )
 
 
 def voters(round_id: int, *, household: str = "", national_id: str = "", code: str = "") -> list[Voter]:

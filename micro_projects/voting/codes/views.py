@@ -9,16 +9,13 @@ from flask_babel import gettext as _
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
+from micro_projects.voting.ballots import receipt_store
 from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.codes import actions as code_actions
+from micro_projects.voting.codes import actions, rules, ticket, validation
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.voting.codes import rules as code_rules
-from micro_projects.voting.codes import ticket as code_ticket
-from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.forms import LetterCode
 from micro_projects.voting.codes.models import VotingCode
 from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
@@ -54,7 +51,7 @@ def code_typed() -> Any:
     if not form.validate():
         return _render_code_form(form, 422)
     try:
-        letter = code_typing.letter(form.code.data, request.remote_addr or "")
+        letter = validation.letter(form.code.data, request.remote_addr or "")
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
         return _render_code_form(form, refused.refusal.status)
@@ -67,7 +64,7 @@ def to_ballot(letter: VotingCode) -> Response:
     """
     clear_secret(url_for("voting.code_cast"), now())
     response = build_private_response(redirect(url_for("voting.code_ballot"), 303))
-    code_ticket.begin(response, VerifiedCode("letter_code", letter.id), PATH, now())
+    ticket.begin(response, VerifiedCode("letter_code", letter.id), PATH, now())
     return response
 
 
@@ -75,7 +72,7 @@ def _render_code_form(form: LetterCode, status: int = 200) -> Response:
     """Render the page for entering a letter's voting code, clearing the previous voter's ticket and receipt."""
     clear_secret(url_for("voting.code_cast"), now())
     response = build_private_response(Response(render_template("voting/code_start.html", form=form), status))
-    code_ticket.end(response, PATH)
+    ticket.end(response, PATH)
     return response
 
 
@@ -92,8 +89,8 @@ def _load_ballot_context() -> CodeBallotContext:
 
     Raises `Refused` if their admission cookie is missing, expired or for another letter.
     """
-    proof = require_found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
-    require(is_unchanged(proof.id), code_rules.OTHER_LETTER)
+    proof = require_found(ticket.current("letter_code", PATH, now()), rules.TICKET_OVER)
+    require(is_unchanged(proof.id), rules.OTHER_LETTER)
     record_version(proof.id)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
@@ -139,7 +136,7 @@ def _describe_voter(round_: Round, name: str) -> str:
 @allow("ballot.cast_by_code")
 def code_ballot() -> Any:
     """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
-    if code_ticket.current("letter_code", PATH, now()) is None:
+    if ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
     context = _load_ballot_context()
     return set_no_referrer(ballot_pages.render_ballot(context.round, BallotForm(formdata=None), context.way))
@@ -179,19 +176,19 @@ def cast(at: CodeBallotContext, start: str) -> Response:
     try:
         ballot, word = form.ballot(at.round.form), form.own_word()
         with begin_write(shared=True) as cast_at:
-            receipt = code_actions.cast_by_code(
-                code_actions.VISITOR, at.proof, at.round, ballot, word, cast_at, sheet=form.page.data.sheet
+            receipt = actions.cast_by_code(
+                actions.VISITOR, at.proof, at.round, ballot, word, cast_at, sheet=form.page.data.sheet
             )
     except Refused as refused:
         return set_no_referrer(ballot_pages.render_refused_ballot(at.round, form, at.way, refused))
     response = set_no_referrer(ballot_pages.cast(at.round, at.way, receipt, word, cast_at))
-    code_ticket.end(response, start)
+    ticket.end(response, start)
     return response
 
 
 def was_cast(way: ChannelContext) -> Response:
     """Show the receipt of the ballot just cast by code, or redirect to the start page if it has expired."""
-    receipt = kept.load_receipt(way.cast, now())
+    receipt = receipt_store.load_receipt(way.cast, now())
     if receipt is None:
         return build_private_response(redirect(way.leave, 303))
     return set_no_referrer(ballot_pages.render_receipt(queries.round_or_404(receipt.round), way, receipt))

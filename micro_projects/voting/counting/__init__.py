@@ -6,11 +6,11 @@ returns a `Count`; `explain(Count)` gives the reasons for each project. `pabulib
 database, Flask or the time. Start with `round_data.py`, then `rules.py`.
 """
 
+from micro_projects.voting.counting.explanations.explain import Explanation, explain
 from micro_projects.voting.counting.round_data import Ballot, Number, Project, RoundData, distinct
+from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import RULES, Count, count
-from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import Tie, Ties
-from micro_projects.voting.counting.why.explain import Explanation, explain
 
 __all__ = [
     "RULES",

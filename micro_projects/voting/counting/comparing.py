@@ -10,11 +10,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
-from micro_projects.voting.counting.purse import AllocationStep
-from micro_projects.voting.counting.purse import Outcome as Why
+from micro_projects.voting.counting.budget_state import AllocationStep
+from micro_projects.voting.counting.budget_state import Outcome as Why
 from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
+from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import RULES, Count, count
-from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import Ties
 
 

@@ -14,11 +14,11 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
 from micro_projects.voting.counting.figures import grouped, json_number
 from micro_projects.voting.counting.file_count import budget_of, read_declared_rules, read_file
+from micro_projects.voting.counting.messages.comparing import describe_difference, headline, rule_name
+from micro_projects.voting.counting.messages.formatter import Formatter
 from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.tally import REFUSED, TRANSLATE, UNREADABLE, file_bytes
-from micro_projects.voting.counting.words.comparing import describe_difference, headline, rule_name
-from micro_projects.voting.counting.words.voice import Formatter
 
 SHARE = 20
 """The default threshold is one in this many ballots."""

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from itertools import groupby
 
-from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms, spend
-from micro_projects.voting.counting.standing import Allocation, ScoredRound
-from micro_projects.voting.counting.tied import ties_that_mattered
+from micro_projects.voting.counting.budget_state import AllocationStep, BudgetState, Terms, spend
+from micro_projects.voting.counting.greedy_ties import ties_that_mattered
+from micro_projects.voting.counting.rule_types import Allocation, ScoredRound
 
 
 def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Allocation:

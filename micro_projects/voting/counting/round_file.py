@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from micro_projects.voting.counting.declared_terms import DeclaredTerms
 from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, RoundData
-from micro_projects.voting.counting.told_terms import DeclaredTerms
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,12 +15,17 @@ from hashlib import sha256
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.voting.counting.declared_terms import (
+    BAD_TERMS,
+    DeclaredTerms,
+    parse_terms,
+    serialize_terms,
+)
 from micro_projects.voting.counting.figures import decimal, parse_exact
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, distinct
 from micro_projects.voting.counting.round_file import PublishedProject, RoundFile
+from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import Count
-from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.told_terms import BAD_TERMS, DeclaredTerms, parse_terms, serialize_terms
 
 FORMAT = "micro-projects round 1"
 _FORMS: Mapping[str, Form] = {"approval": "approval", "ranked": "ranked", "points": "points"}

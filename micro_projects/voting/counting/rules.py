@@ -1,7 +1,7 @@
 """The registry of counting rules, and `count`, which applies one to a round.
 
 A rule is a function `ScoredRound` → `Allocation`. To add one, write its module and register it in `RULES` and in
-why/explain.py.
+explanations/explain.py.
 """
 
 from __future__ import annotations
@@ -13,10 +13,10 @@ from types import MappingProxyType
 
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.counting import greedy
-from micro_projects.voting.counting.equal_shares import method as equal_shares
+from micro_projects.voting.counting.equal_shares import method as equal_share_method
 from micro_projects.voting.counting.round_data import Number, RoundData
+from micro_projects.voting.counting.rule_types import Allocation, Rule, ScoredRound
 from micro_projects.voting.counting.scores import scores, votes
-from micro_projects.voting.counting.standing import Allocation, Rule, ScoredRound
 from micro_projects.voting.counting.ties import Tie, Ties
 
 UNKNOWN_RULE = Refusal(
@@ -44,10 +44,10 @@ RULES: Mapping[str, Method] = MappingProxyType(
         "greedy": partial(greedy.allocate, no_skip=False, threshold=False),
         "greedy_no_skip": partial(greedy.allocate, no_skip=True, threshold=True),
         "greedy_threshold": partial(greedy.allocate, no_skip=False, threshold=True),
-        "mes": partial(equal_shares.allocate, rising=False, completed=False),
-        "mes_add1": partial(equal_shares.allocate, rising=True, completed=False),
-        "mes+greedy": partial(equal_shares.allocate, rising=False, completed=True),
-        "mes_add1+greedy": partial(equal_shares.allocate, rising=True, completed=True),
+        "mes": partial(equal_share_method.allocate, rising=False, completed=False),
+        "mes_add1": partial(equal_share_method.allocate, rising=True, completed=False),
+        "mes+greedy": partial(equal_share_method.allocate, rising=False, completed=True),
+        "mes_add1+greedy": partial(equal_share_method.allocate, rising=True, completed=True),
     }
 )
 

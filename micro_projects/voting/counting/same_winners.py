@@ -1,7 +1,7 @@
 """Prove that missing or surplus ballots cannot change the winners of a greedy rule. Pure.
 
-`ScoreBounds` says which projects certainly stay ahead of which. Every ranking consistent with that is considered, whether
-or not real ballots could produce it, so True is a proof and False means only "not proven".
+`ScoreBounds` says which projects certainly stay ahead of which. Every ranking consistent with that is considered,
+whether or not real ballots could produce it, so True is a proof and False means only "not proven".
 
 A ranking with other winners has a first project whose result differs. Up to there, the funded projects are the
 original winners ranked before it, so the remaining budget is known. With skipping and no overshoot allowance, a
@@ -13,10 +13,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from micro_projects.voting.counting.purse import BudgetState, Terms
+from micro_projects.voting.counting.budget_state import BudgetState, Terms
+from micro_projects.voting.counting.explanations.score_bounds import ScoreBounds, Status
 from micro_projects.voting.counting.round_data import Number, Project
-from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.why.score_reach import ScoreBounds, Status
+from micro_projects.voting.counting.rule_types import Rule
 
 MOST_MOMENTS = 20_000
 """The maximum number of intermediate states searched before the proof is abandoned."""

@@ -11,13 +11,13 @@ import click
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.voting.counting.figures import decimal, grouped
 from micro_projects.voting.counting.file_count import FILE_TIES, FileCount, as_json, count_file
-from micro_projects.voting.counting.rules import RULES
-from micro_projects.voting.counting.words.texts import (
+from micro_projects.voting.counting.messages.texts import (
     Formatter,
     describe_method,
     describe_projects,
     tie_sentence,
 )
+from micro_projects.voting.counting.rules import RULES
 
 TRANSLATE = "micro_projects.translate"
 """The ``ctx.meta`` key of the CLI's translation function; without one, output is in Chinese."""

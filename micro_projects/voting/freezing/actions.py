@@ -10,36 +10,47 @@ from datetime import datetime, timedelta
 from operator import attrgetter
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.community.letters.queries import preload_followers
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox.actions import batch_notifications
+from micro_projects.community.inbox.queries import preload_followers
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
-from micro_projects.deliberation.council.sessions import queries as sessions
-from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.disclosure.log.disclosing import disclose, disclose_about
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.disclosure.log.writer import disclose, disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.proposal.moving import disclose_not_voted_again, transition_all, transition_each
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.proposals.proposal.transitions import (
+    disclose_not_voted_again,
+    transition_all,
+    transition_each,
+)
+from micro_projects.voting import hookspecs as voting_hookspecs
+from micro_projects.voting.exclusive_groups import queries as exclusive_group_queries
+from micro_projects.voting.exclusive_groups import rules as exclusive_group_rules
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.freezing.shortfall import funds_nothing
-from micro_projects.voting.groups import queries as group_queries
-from micro_projects.voting.groups import rules as group_rules
-from micro_projects.voting.rounds import enrolment, notifications, queries, record_content, rules, telling
+from micro_projects.voting.rounds import (
+    announcements,
+    enrolment,
+    notifications,
+    queries,
+    record_content,
+    rules,
+)
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
+from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -74,9 +85,9 @@ def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | 
     ]
     if not posted_times:
         return None
-    deadline = places.due_after(min(posted_times), cycle.pack.freeze_days)
+    deadline = place_queries.due_after(min(posted_times), cycle.pack.freeze_days)
     simplified = candidates[0].proposal.simplified
-    agenda = sessions.live_items(cycle.place_id) if simplified else {}
+    agenda = session_queries.live_items(cycle.place_id) if simplified else {}
     for candidate in candidates:
         if agenda_item := agenda.get(("proposal.resolve", candidate.proposal.id)):
             deadline = min(deadline, agenda_item[1] - BEFORE_SESSION)
@@ -145,7 +156,7 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
         else build_message(NO_MONEY, round=rounds[-1].code)
     )
     disclose_about(rounds[-1], rules.NOT_REPEATED, message, at=now, facts={"round": rounds[-1].code})
-    telling.not_repeated(rounds[-1], now)
+    announcements.not_repeated(rounds[-1], now)
 
 
 def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
@@ -179,7 +190,7 @@ def list_unready_past_deadline(
     ]
     if not released:
         return []
-    calendar, days = places.calendar(), cycle.pack.freeze_days
+    calendar, days = place_queries.calendar(), cycle.pack.freeze_days
     return [
         candidate
         for candidate, posted_at in released
@@ -229,11 +240,14 @@ def freeze(
     roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)
     _leave_off_ballot(by, [candidate for candidate in candidates if not candidate.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
-    subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
+    subject = audit_trail.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
     versions = freezing_queries.versions([proposal.id for proposal in ready])
-    groups = [[member.id for member in group.members] for group in group_queries.list_active_groups(cycle.id)]
-    group_labels = group_rules.assign_group_labels(groups, [proposal.id for proposal in ready])
-    current_opinions = opinions.in_force([proposal.id for proposal in ready])
+    groups = [
+        [member.id for member in group.members]
+        for group in exclusive_group_queries.list_active_groups(cycle.id)
+    ]
+    group_labels = exclusive_group_rules.assign_group_labels(groups, [proposal.id for proposal in ready])
+    current_opinions = opinion_queries.in_force([proposal.id for proposal in ready])
     lines = [
         _build_ballot_row(
             subject.id,
@@ -258,7 +272,7 @@ def freeze(
             at=now,
             round=subject.code,
         )
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "round.freeze",
         round_.ref,
@@ -267,7 +281,7 @@ def freeze(
         roll=round_.roll_size,
         hash=round_.frozen_hash.hex(),
     )
-    voting_hooks.round_frozen.emit(round_, by, now)
+    voting_hookspecs.round_frozen.emit(round_, by, now)
     with batch_notifications():
         notifications.on_ballot(ready, round_, now)
     disclose(
@@ -323,7 +337,7 @@ def _build_ballot_row(
     proposal: Proposal,
     version: ProposalVersion,
     group: str,
-    opinion: opinions.CurrentOpinions | None,
+    opinion: opinion_queries.CurrentOpinions | None,
 ) -> RoundProject:
     """Build a proposal's ballot row from its publicly posted text, costed at the expert opinion's price or else the
     estimate.
@@ -360,8 +374,8 @@ def _build_round(
 ) -> Round:
     """Build the `Round` row with its frozen terms and their hash, creating the ballot key if residents vote."""
     ruleset = cycle.pack.for_procedure(simplified)
-    earliest = now if simplified else cycles.phases(cycle.id)["voting"].starts_at
-    opens = rules.opening(earliest, now, places.calendar().zone)
+    earliest = now if simplified else cycle_queries.phases(cycle.id)["voting"].starts_at
+    opens = rules.opening(earliest, now, place_queries.calendar().zone)
     closes = opens + timedelta(days=ruleset.round_days)
     facts = frozen(cycle, subject, lines, voters, simplified=simplified) | {
         "opens_at": opens.isoformat(),

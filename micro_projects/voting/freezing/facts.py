@@ -7,14 +7,14 @@ from typing import Any
 
 from sqlalchemy import func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack_rules import rule_applies
+from micro_projects.cycles.ruleset.validation import rule_applies
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds import rules
 from micro_projects.voting.rounds.models import RoundProject
 
@@ -76,8 +76,8 @@ def budget_of(cycle: Cycle) -> Money:
     """Return the round's budget: the ledger's available funds, including later income, or else the cycle rules'
     figure.
     """
-    if voting_hooks.get_round_budget.is_implemented():
-        available: Money = voting_hooks.get_round_budget(cycle.id)
+    if voting_hookspecs.get_round_budget.is_implemented():
+        available: Money = voting_hookspecs.get_round_budget(cycle.id)
         return available
     return cycle.pack.round_budget()
 
@@ -101,8 +101,8 @@ def _compute_overshoot_allowance(cycle: Cycle, budget: Money) -> int:
 
 def _get_urgent_reserve(cycle: Cycle) -> Money:
     """Return the urgent reserve available to cover the last project's overshoot."""
-    if voting_hooks.get_allowed_overshoot.is_implemented():
-        available: Money = voting_hooks.get_allowed_overshoot(cycle.id)
+    if voting_hookspecs.get_allowed_overshoot.is_implemented():
+        available: Money = voting_hookspecs.get_allowed_overshoot(cycle.id)
         return available
     return cycle.pack.share(cycle.pack.urgent_reserve, Money(cycle.pack.pool))
 

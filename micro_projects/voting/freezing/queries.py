@@ -9,12 +9,12 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, exists, func, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.journal.waiting import Moment, any_of
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.time_placeholders import Moment, any_of
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections.models import Objection
@@ -23,10 +23,10 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.due_queries import has_full_notice
 from micro_projects.proposals.listing.models import SOME, ProposalCount
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
+from micro_projects.voting.exclusive_groups.queries import place_taken
 from micro_projects.voting.freezing.facts import compute_max_project_cost
-from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import (
@@ -91,7 +91,7 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
 
 def awaits_approval(cycle_id: int) -> bool:
     """Return whether winners of a round await approval. They hold the cycle's one reserved budget until then."""
-    return bool(proposals.of_cycle(cycle_id, ("selected",)))
+    return bool(proposal_queries.of_cycle(cycle_id, ("selected",)))
 
 
 def roll_until(round_: Round) -> datetime | None:
@@ -99,7 +99,7 @@ def roll_until(round_: Round) -> datetime | None:
 
     No round freezes before it.
     """
-    return places.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
+    return place_queries.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
 
 
 def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:
@@ -126,7 +126,7 @@ def lacks_money(void: Round) -> bool:
         return False
     max_cost, current_opinions = (
         compute_max_project_cost(db.session.get_one(Cycle, void.cycle_id)),
-        opinions.in_force(ready),
+        opinion_queries.in_force(ready),
     )
     return not max_cost or all(
         cost_of(version, current_opinions.get(proposal_id)) > max_cost
@@ -139,7 +139,7 @@ def is_not_repeated(void: Round) -> bool:
     return any(entry.kind == NOT_REPEATED for entry in entries_of(void.ref))
 
 
-def cost_of(version: ProposalVersion, opined: opinions.CurrentOpinions | None) -> Money:
+def cost_of(version: ProposalVersion, opined: opinion_queries.CurrentOpinions | None) -> Money:
     """Return a proposal's cost on the ballot: the opinion's price, else the estimate."""
     return version.estimate if opined is None or opined.price is None else opined.price
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import batch_notifications
+from micro_projects.community.inbox.actions import batch_notifications
 from micro_projects.cycles.models import Cycle
-from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal import notifications
-from micro_projects.proposals.proposal.moving import transition_each
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.proposals.proposal.transitions import transition_each
+from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.freezing import queries
 from micro_projects.voting.freezing.facts import compute_max_project_cost
 from micro_projects.voting.freezing.queries import Candidate
@@ -27,7 +27,7 @@ DEFERRED = N_(
 def funds_nothing(cycle: Cycle, candidates: Sequence[Candidate]) -> bool:
     """Return whether the money available now covers none of the ready proposals, so that a vote would be pointless."""
     ready = [candidate.proposal.id for candidate in candidates if candidate.standing.ready]
-    max_cost, current_opinions = compute_max_project_cost(cycle), opinions.in_force(ready)
+    max_cost, current_opinions = compute_max_project_cost(cycle), opinion_queries.in_force(ready)
     return all(
         queries.cost_of(version, current_opinions.get(proposal_id)) > max_cost
         for proposal_id, version in queries.versions(ready).items()
@@ -39,7 +39,7 @@ def defer_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool) 
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = queries.candidates([cycle.id], simplified)[cycle.id]
     require(
-        funds_nothing(cycle, candidates) and not voting_hooks.check_budget_held_elsewhere(cycle.id),
+        funds_nothing(cycle, candidates) and not voting_hookspecs.check_budget_held_elsewhere(cycle.id),
         NOT_ROUND_YET,
     )
     ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]

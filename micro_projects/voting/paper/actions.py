@@ -7,20 +7,18 @@ from typing import Any, cast
 
 from sqlalchemy import ColumnElement, CursorResult, func, select, update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.voting.entry import queries as paper_entry_queries
-from micro_projects.voting.paper import notifications as paper_letters
-from micro_projects.voting.paper import numbers as paper_numbers
+from micro_projects.voting.double_entry import queries as double_entry_queries
+from micro_projects.voting.paper import notifications, numbers, sheet_queries
 from micro_projects.voting.paper import rules as paper_rules
-from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperSerial, PaperStub
 from micro_projects.voting.rounds import casting, households, queries, rules
-from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.web.access import permit
 
 _UNTIL_RECONCILED = ("frozen", "open", "closed", "entering")
@@ -37,9 +35,9 @@ def hand_out(
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)
     require(first <= last, paper_rules.BACKWARDS)
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
-    require(to_id in paper_sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
+    require(to_id in sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
     issue = write_issue(by, round_, first, last, purpose, to_id, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose
     )
     return issue
@@ -85,8 +83,8 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     casting.hand_in(round_, voter, now)
     stub.ended, stub.press = "used", press
     db.session.flush()
-    journal.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
-    paper_letters.handed_in(households.people_of(round_.id, [voter]), round_, now)
+    audit_trail.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
+    notifications.handed_in(households.people_of(round_.id, [voter]), round_, now)
     return voter_status.channel is not None
 
 
@@ -104,7 +102,7 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
         _cancel_serial(round_, serial)
     stub.ended = "spoiled"
     db.session.flush()
-    journal.write_audit_entry(by, "paper.spoil", round_.ref, now, stub=number)
+    audit_trail.write_audit_entry(by, "paper.spoil", round_.ref, now, stub=number)
 
 
 def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) -> int:
@@ -121,7 +119,7 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     returned_count = db.session.scalars(select(func.count()).where(is_outstanding)).one()
     require(returned_count, paper_rules.RETURN_NONE)
     db.session.execute(update(PaperStub).where(is_outstanding).values(ended="returned"))
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=returned_count
     )
     return returned_count
@@ -134,7 +132,7 @@ def _match_stub_range(round_: Round, first: int, last: int) -> ColumnElement[boo
 
 def _require_stub(round_: Round, number: int) -> PaperStub:
     """Return the round's ballot stub with this number; raises `Refused` if there is none."""
-    formatted_number = paper_numbers.stub(number)
+    formatted_number = numbers.stub(number)
     return require_found(
         db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=formatted_number
     )
@@ -142,7 +140,7 @@ def _require_stub(round_: Round, number: int) -> PaperStub:
 
 def _require_outstanding(stub: PaperStub) -> None:
     """Raise `Refused` unless the stub's ballot paper has been handed out and is still outstanding."""
-    formatted_number = paper_numbers.stub(stub.number)
+    formatted_number = numbers.stub(stub.number)
     require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=formatted_number)
     outcome_label = paper_rules.ENDED.get(stub.ended, "")
     require(not stub.ended, paper_rules.ENDED_ALREADY, number=formatted_number, ended=outcome_label)
@@ -150,9 +148,9 @@ def _require_outstanding(stub: PaperStub) -> None:
 
 def _cancel_serial(round_: Round, serial: str) -> None:
     """Cancel a ballot's serial number; raises `Refused` if it is unknown, already entered or already cancelled."""
-    digits = paper_numbers.read_serial(serial)
-    entered = paper_entry_queries.entries(round_.id, digits)
-    require(not entered, paper_rules.ENTERED_ALREADY, serial=paper_numbers.serial(digits))
+    digits = numbers.read_serial(serial)
+    entered = double_entry_queries.entries(round_.id, digits)
+    require(not entered, paper_rules.ENTERED_ALREADY, serial=numbers.serial(digits))
     cancelled = db.session.execute(
         update(PaperSerial)
         .where(
@@ -165,6 +163,6 @@ def _cancel_serial(round_: Round, serial: str) -> None:
         .returning(PaperSerial.serial)
     ).first()
     if not cancelled:
-        known_serial = paper_entry_queries.serial(round_.id, digits)
+        known_serial = double_entry_queries.serial(round_.id, digits)
         refusal = paper_rules.CANCELLED_BEFORE if known_serial else paper_rules.NO_SERIAL
-        raise Refused(refusal, serial=paper_numbers.serial(digits))
+        raise Refused(refusal, serial=numbers.serial(digits))

@@ -10,14 +10,11 @@ from flask import request, url_for
 
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.paper import actions as paper_actions
-from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import rules as paper_rules
-from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
+from micro_projects.voting.paper import actions, numbers, rules, sheet_queries
 from micro_projects.voting.paper.forms import FindForm, HandInForm
 from micro_projects.voting.paper.pages import page, round_for
-from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -39,7 +36,7 @@ def paper_find(code: str) -> Any:
     round_, form = round_for(code, "paper.hand_in"), FindForm()
     if not form.validate():
         return _render_counter(round_, form, None, "", None, None), 422
-    voters = paper_sheet_queries.find_voters(round_, form.who.data)
+    voters = sheet_queries.find_voters(round_, form.who.data)
     only_match = voters[0].entry.code if len(voters) == 1 else ""
     return _render_counter(round_, form, voters, only_match, HandInForm(formdata=None), None)
 
@@ -55,13 +52,13 @@ def paper_hand_in(code: str) -> Any:
         """Register the submitted paper ballot stub for the selected voter; return whether it replaced their
         electronic ballot.
         """
-        entry = require_found(paper_sheet_queries.voter(round_, voter_code), paper_rules.NO_ENTRY)
-        number = paper_numbers.read_stub(form.stub.data or "", round_.code)
-        return paper_actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
+        entry = require_found(sheet_queries.voter(round_, voter_code), rules.NO_ENTRY)
+        number = numbers.read_stub(form.stub.data or "", round_.code)
+        return actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
     def render_page(refused: Refused | None) -> Any:
         """Render the counter page with the voter search repeated and any error."""
-        voters = paper_sheet_queries.find_voters(round_, search_form.who.data or "")
+        voters = sheet_queries.find_voters(round_, search_form.who.data or "")
         return _render_counter(round_, search_form, voters, voter_code, form, refused)
 
     return handle_form(
@@ -78,7 +75,7 @@ def paper_hand_in(code: str) -> Any:
 def _render_counter(
     round_: Round,
     search_form: FindForm,
-    voters: list[paper_sheet_queries.VoterMatch] | None,
+    voters: list[sheet_queries.VoterMatch] | None,
     voter_code: str,
     form: HandInForm | None,
     refused: Refused | None,
@@ -93,11 +90,11 @@ def _render_counter(
         round_,
         find=search_form,
         there=voters,
-        most_found=paper_sheet_queries.MOST_FOUND,
+        most_found=sheet_queries.MOST_FOUND,
         chosen=voter_code,
         owed=seems_closed(round_, now()),
         form=form,
         extra=format_refusal_lines(refused),
-        handed_in=paper_sheet_queries.handed_in(round_.id),
+        handed_in=sheet_queries.handed_in(round_.id),
         done=request.args.get("done", ""),
     )

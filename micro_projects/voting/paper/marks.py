@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.paper import rules as paper_rules
+from micro_projects.voting.paper import rules
 from micro_projects.voting.rounds import ballot_rules, receipts, record_content
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.record_content import Content
@@ -36,20 +36,20 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
     Raises `Refused` if it is neither a valid ballot nor an invalid-ballot code.
     """
     normalized = typed.translate(_TO_ASCII).strip()[:LONGEST]
-    if normalized in paper_rules.BY_KEY:
-        return Marks("", paper_rules.BY_KEY[normalized])
+    if normalized in rules.BY_KEY:
+        return Marks("", rules.BY_KEY[normalized])
     tokens = _split_tokens(normalized)
-    require(tokens, paper_rules.NO_MARKS)
+    require(tokens, rules.NO_MARKS)
     choices = [_parse_mark(token, terms, by_place) for token in tokens]
     duplicate = next(
         (token for index, token in enumerate(tokens) if choices[index][0] in dict(choices[:index])), ""
     )
-    require(not duplicate, paper_rules.TWICE, number=duplicate)
+    require(not duplicate, rules.TWICE, number=duplicate)
     codes, points = tuple(code for code, _ in choices), tuple(amount for _, amount in choices)
     try:
         ballot = ballot_rules.require_ballot(terms, Ballot(codes, points if terms.form == "points" else ()))
     except Refused as error:
-        raise Refused(paper_rules.reword_for_worker(error.refusal), **error.facts) from error
+        raise Refused(rules.reword_for_worker(error.refusal), **error.facts) from error
     return Marks(record_content.record(Content(ballot)), "")
 
 
@@ -72,15 +72,15 @@ def _parse_mark(token: str, terms: Terms, codes_by_number: Mapping[int, str]) ->
     """Parse one typed mark into (project code, points); raises `Refused` if it is invalid for this ballot."""
     match = _MARK.fullmatch(token)
     if match is None:
-        raise Refused(paper_rules.NOT_A_MARK, typed=token[:20])
+        raise Refused(rules.NOT_A_MARK, typed=token[:20])
     number, points = match.groups()
     code = codes_by_number.get(int(number)) if not number.startswith("0") else None
     if code is None:
-        raise Refused(paper_rules.NO_PROJECT, number=number)
+        raise Refused(rules.NO_PROJECT, number=number)
     if terms.form == "points":
-        require(points is not None, paper_rules.NO_POINTS, number=number)
+        require(points is not None, rules.NO_POINTS, number=number)
     else:
-        require(points is None, paper_rules.NOT_A_MARK, typed=token[:20])
+        require(points is None, rules.NOT_A_MARK, typed=token[:20])
     return code, int(points or 0)
 
 

@@ -10,8 +10,7 @@ from markupsafe import Markup
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import rules as paper_rules
+from micro_projects.voting.paper import numbers, rules
 from micro_projects.voting.paper.marks import Marks, format_choices
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
@@ -23,7 +22,7 @@ def round_for(code: str, act: str) -> Round:
     """Return the round. Raises `Refused` unless it has paper ballots and the user has permission `act` there."""
     round_ = queries.round_or_404(code)
     require(may(get_actor(), act, round_.place_id, round_.path), NOT_ALLOWED)
-    require("paper" in round_.channels.split() and not round_.imported, paper_rules.NO_PAPER)
+    require("paper" in round_.channels.split() and not round_.imported, rules.NO_PAPER)
     return round_
 
 
@@ -39,9 +38,9 @@ def page(template: str, round_: Round, **context: Any) -> str:
         f"voting/paper/{template}",
         round=round_,
         crumbs=[*pages.breadcrumbs(round_), *([] if template == "paper.html" else [overview_crumb])],
-        stub=paper_numbers.stub,
-        stubs=paper_numbers.stubs,
-        serial=paper_numbers.serial,
+        stub=numbers.stub,
+        stubs=numbers.stubs,
+        serial=numbers.serial,
         at=now(),
         **context,
     )
@@ -49,7 +48,7 @@ def page(template: str, round_: Round, **context: Any) -> str:
 
 def format_marks(marks: Marks, places: dict[str, int]) -> str:
     """Format an entered ballot for display: its project numbers, or the reason why it is invalid."""
-    return _(paper_rules.INVALID[marks.reason]) if marks.reason else format_choices(marks, places)
+    return _(rules.INVALID[marks.reason]) if marks.reason else format_choices(marks, places)
 
 
 def panel(round_: Round, actor: Actor | None, at: Any) -> Markup | None:

@@ -13,11 +13,11 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.voting.keepers.queries import get_closing_time
-from micro_projects.voting.paper import numbers as paper_numbers
+from micro_projects.voting.paper import numbers
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.i18n.locale import force_chinese
@@ -88,9 +88,9 @@ def _build_template_data(
         },
         "sheets": [
             {
-                "stub": paper_numbers.stub(number),
-                "qr": draw_qr_code(paper_numbers.code_of(round_.code, number)),
-                "serial": paper_numbers.serial(shuffled_serials[index]),
+                "stub": numbers.stub(number),
+                "qr": draw_qr_code(numbers.code_of(round_.code, number)),
+                "serial": numbers.serial(shuffled_serials[index]),
                 "rows": [_build_project_row(line) for line in rng.sample(lines, len(lines))],
             }
             for index, number in enumerate(range(run.first, run.last + 1))

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll.households import list_spellings
@@ -16,8 +16,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require_found
-from micro_projects.tables.kinds import compact
-from micro_projects.voting.paper import queries as paper_queries
+from micro_projects.tables.cell_types import compact
+from micro_projects.voting.paper import queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
 from micro_projects.voting.rounds import enrolment
@@ -64,7 +64,7 @@ def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
 
 def workers(round_: Round, now: datetime) -> dict[int, str]:
     """Return id → name of the community workers who may be handed ballot sheets."""
-    return {holder.person_id: holder.name for holder in people.holders(round_.path, now, ("worker",))}
+    return {holder.person_id: holder.name for holder in people_queries.holders(round_.path, now, ("worker",))}
 
 
 class HolderAccount(NamedTuple):
@@ -85,7 +85,7 @@ def by_run(round_id: int) -> dict[int, PaperAccount]:
 @built_once
 def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query counting a round's ballot papers per print run, by what became of them."""
-    query = select(PaperStub.run_id, *paper_queries.sums()).where(PaperStub.round_id == round_id)
+    query = select(PaperStub.run_id, *queries.sums()).where(PaperStub.round_id == round_id)
     return query.group_by(PaperStub.run_id)
 
 
@@ -105,7 +105,7 @@ def by_holder(round_id: int) -> list[HolderAccount]:
 def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query counting a round's ballot papers per person they were issued to, by what became of them."""
     return (
-        select(PaperIssue.to_id, Person.public_name, *paper_queries.sums())
+        select(PaperIssue.to_id, Person.public_name, *queries.sums())
         .select_from(PaperStub)
         .join(PaperIssue, PaperIssue.id == PaperStub.issue_id)
         .join(Person, Person.id == PaperIssue.to_id)
@@ -182,7 +182,7 @@ def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
         )
         .where(RollEntry.place_id == round_.place_id)
     )
-    vault = people.vault()
+    vault = people_queries.vault()
     hashes = [vault.index("national_id", variant) for variant in (typed, compact(typed))]
     hashes += [vault.index("phone", variant) for variant in phone_forms(typed)]
     by_secret = select(PersonSecret.person_id).where(

@@ -5,10 +5,10 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.voting.keepers.queries import get_closing_time
-from micro_projects.voting.paper import printing as paper_printing
+from micro_projects.voting.paper import printing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.pdf import documents
@@ -32,20 +32,20 @@ def specimen(round_: Round) -> Document:
     facts = {"most": round_.most, "budget": round_.budget, "points": round_.points}
     closes = get_closing_time(round_, now())
     columns = [
-        (_(paper_printing.MARK[round_.form]), "text"),
+        (_(printing.MARK[round_.form]), "text"),
         (_("项目"), "text"),
         (_("编号"), "text"),
         (_("费用"), "money"),
     ]
     blocks = [
-        documents.lead(_(paper_printing.HOW[round_.form], **facts)),
+        documents.lead(_(printing.HOW[round_.form], **facts)),
         documents.table(
             "", columns, [["□", line.title, line.code, line.cost] for line in lines], by_hand=True
         ),
         documents.prose(
             _(
                 PUT_OFF if closes > round_.closes_at else DAYS,
-                rule=_(paper_printing.MORE[round_.form], **facts),
+                rule=_(printing.MORE[round_.form], **facts),
                 opens=moment(round_.opens_at),
                 closes=last_minute(closes),
             )

@@ -7,17 +7,11 @@ from typing import Any
 
 from flask import redirect, request, url_for
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.codes import printing as code_printing
-from micro_projects.voting.paper import actions as paper_actions
-from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import printing as paper_printing
-from micro_projects.voting.paper import queries as paper_queries
-from micro_projects.voting.paper import rules as paper_rules
-from micro_projects.voting.paper import run_actions as paper_run_actions
-from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
+from micro_projects.voting.paper import actions, numbers, printing, queries, rules, run_actions, sheet_queries
 from micro_projects.voting.paper.forms import OrderForm, ReturnSheetsForm, SpoiledForm, StackForm
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.paper.pages import has_permission, page, round_for
@@ -44,24 +38,24 @@ def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) ->
         round_,
         form=form,
         extra=format_refusal_lines(refused),
-        sheets=paper_queries.account(round_.id),
-        runs=paper_sheet_queries.runs(round_.id),
-        by_run=paper_sheet_queries.by_run(round_.id),
-        holders=paper_sheet_queries.by_holder(round_.id),
-        purposes=paper_rules.PURPOSES,
+        sheets=queries.account(round_.id),
+        runs=sheet_queries.runs(round_.id),
+        by_run=sheet_queries.by_run(round_.id),
+        holders=sheet_queries.by_holder(round_.id),
+        purposes=rules.PURPOSES,
         may_print=has_permission("paper.print", round_) and round_.state in ("frozen", "open"),
         may_count=has_permission("paper.account", round_),
         may_enter=has_permission("paper.enter", round_),
         may_settle=has_permission("paper.settle", round_),
         may_finish=has_permission("paper.finish", round_),
-        finish=paper_queries.finish(round_.id),
+        finish=queries.finish(round_.id),
         lacks_second=round_.state in ("frozen", "open") and _count_workers(round_) < 2,
     )
 
 
 def _count_workers(round_: Round) -> int:
     """Count the community workers in the round's area."""
-    return len({holder.person_id for holder in people.holders(round_.path, now(), ("worker",))})
+    return len({holder.person_id for holder in people_queries.holders(round_.path, now(), ("worker",))})
 
 
 @bp.post("/rounds/<code>/paper")
@@ -71,7 +65,7 @@ def paper_order(code: str) -> Any:
     round_, form = round_for(code, "paper.print"), OrderForm()
     return handle_form(
         form,
-        lambda at: paper_run_actions.order(get_actor(), round_, form.sheets.data or 0, at),
+        lambda at: run_actions.order(get_actor(), round_, form.sheets.data or 0, at),
         lambda refused: _render_overview(round_, form, refused),
         lambda runs: url_for("voting.paper_run", code=code, number=runs[0].number),
     )
@@ -80,7 +74,7 @@ def paper_order(code: str) -> Any:
 def _load_print_run(code: str, number: int) -> tuple[Round, PaperRun]:
     """Return (round, print run). Raises `Refused` if either is missing or the user may not print."""
     round_ = round_for(code, "paper.print")
-    return round_, paper_sheet_queries.run_or_404(round_.id, number)
+    return round_, sheet_queries.run_or_404(round_.id, number)
 
 
 @bp.get("/rounds/<code>/paper/runs/<int:number>")
@@ -96,11 +90,11 @@ def paper_run(code: str, number: int) -> Any:
 def paper_print(code: str, number: int) -> Any:
     """Typeset a print run, record it as printed, then return its PDF. It is available once and never stored."""
     round_, run = _load_print_run(code, number)
-    paper_run_actions.require_printable(round_, run)
-    serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(round_.id))
-    pdf = paper_printing.printed(round_, run, serials, now())
+    run_actions.require_printable(round_, run)
+    serials = numbers.draw_serials(run.sheets, sheet_queries.every_serial(round_.id))
+    pdf = printing.printed(round_, run, serials, now())
     with begin_write() as at:
-        paper_run_actions.print_run(get_actor(), round_, run, serials, at)
+        run_actions.print_run(get_actor(), round_, run, serials, at)
     return code_printing.build_pdf_response(pdf, f"{code}-{number}")
 
 
@@ -110,7 +104,7 @@ def paper_count(code: str, number: int) -> Any:
     """Record a print run as counted and publish its size and the hash of all serials."""
     round_, run = _load_print_run(code, number)
     with publish() as at:
-        paper_run_actions.count_run(get_actor(), round_, run, at)
+        run_actions.count_run(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper_stacks", code=code), 303)
 
 
@@ -120,7 +114,7 @@ def paper_give_up(code: str, number: int) -> Any:
     """Abandon a print run that went wrong."""
     round_, run = _load_print_run(code, number)
     with begin_form_write() as at:
-        paper_run_actions.give_up(get_actor(), round_, run, at)
+        run_actions.give_up(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper", code=code), 303)
 
 
@@ -140,7 +134,7 @@ def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refus
     page_forms = {
         name: submitted.get(name) or form_class(formdata=None) for name, form_class in form_classes.items()
     }
-    workers = paper_sheet_queries.workers(round_, now())
+    workers = sheet_queries.workers(round_, now())
     page_forms["stack"].to.choices = list(workers.items())
     if "stack" not in submitted:
         page_forms["stack"].to.data = get_actor().id
@@ -150,9 +144,9 @@ def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refus
         **page_forms,
         sent=next(iter(submitted), ""),
         extra=format_refusal_lines(refused),
-        sheets=paper_queries.account(round_.id),
-        holders=paper_sheet_queries.by_holder(round_.id),
-        purposes=paper_rules.PURPOSES,
+        sheets=queries.account(round_.id),
+        holders=sheet_queries.by_holder(round_.id),
+        purposes=rules.PURPOSES,
         done=request.args.get("done", ""),
     )
 
@@ -162,16 +156,16 @@ def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refus
 def paper_out(code: str) -> Any:
     """Hand out a stack of ballot sheets to a worker."""
     round_, form = round_for(code, "paper.hand_out"), StackForm()
-    form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
+    form.to.choices = list(sheet_queries.workers(round_, now()).items())
 
     def read_stack() -> tuple[int, int, str, int]:
         """Return the submitted first and last stub numbers, purpose and recipient id."""
-        first, last = (paper_numbers.read_stub(field.data, round_.code) for field in (form.first, form.last))
+        first, last = (numbers.read_stub(field.data, round_.code) for field in (form.first, form.last))
         return first, last, form.purpose.data, form.to.data
 
     return handle_form(
         form,
-        lambda at: paper_actions.hand_out(get_actor(), round_, *read_stack(), at),
+        lambda at: actions.hand_out(get_actor(), round_, *read_stack(), at),
         lambda refused: _render_stack_forms(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
         within=begin_write,
@@ -187,9 +181,9 @@ def paper_back(code: str) -> Any:
     def record_return(at: datetime) -> None:
         """Take back the submitted range of unused ballot papers."""
         first, last = (
-            paper_numbers.read_stub(field.data, round_.code) for field in (form.first_back, form.last_back)
+            numbers.read_stub(field.data, round_.code) for field in (form.first_back, form.last_back)
         )
-        paper_actions.take_back(get_actor(), round_, first, last, at)
+        actions.take_back(get_actor(), round_, first, last, at)
 
     return handle_form(
         form,
@@ -208,8 +202,8 @@ def paper_spoiled(code: str) -> Any:
 
     def record_spoiled(at: datetime) -> None:
         """Record the submitted ballot paper as spoiled."""
-        number = paper_numbers.read_stub(form.stub.data, round_.code)
-        paper_actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
+        number = numbers.read_stub(form.stub.data, round_.code)
+        actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
 
     return handle_form(
         form,

@@ -10,21 +10,21 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.disclosure.periods import making_up
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import batch_notifications
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.voting.counting.why.could_change import Assignment, Verdict
-from micro_projects.voting.opening import queries as count_queries
+from micro_projects.voting.counting.explanations.could_change import Assignment, Verdict
+from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.paper import queries as paper_queries
-from micro_projects.voting.reconciliation import notifications as reconcile_letters
-from micro_projects.voting.reconciliation import queries as reconcile_queries
-from micro_projects.voting.reconciliation import rules as reconcile_rules
+from micro_projects.voting.reconciliation import notifications as reconciliation_notifications
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
+from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import STEPS, PileCount, count_missing_and_surplus, differing
 from micro_projects.voting.rounds import notifications, queries, rules, void_queries
@@ -69,15 +69,16 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
     ballot is valid, the decision passes to the council.
     """
     permit(by, "round.run", round_.place_id, round_.path)
-    if reconcile_queries.too_few(round_):
+    if reconciliation_queries.too_few(round_):
         voted = sum(queries.turnout(round_.id).values())
-        journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, marks=voted)
+        audit_trail.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, marks=voted)
         _leave_to_council(by, round_, TOO_FEW if round_.min_turnout else NOBODY, voted, now)
         return
     require(paper_queries.ready(round_), rules.BALLOTS_DIFFER)
-    lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
+    lines, differences = reconciliation_queries.lines(round_), reconciliation_queries.in_force(round_.id)
     require(
-        reconcile_queries.matches_recorded(differences, lines) and reconcile_queries.explained(differences),
+        reconciliation_queries.matches_recorded(differences, lines)
+        and reconciliation_queries.explained(differences),
         rules.BALLOTS_DIFFER,
     )
     db.session.add_all(
@@ -90,7 +91,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         "marks": sum(line.expected for line in ballots),
         "ballots": sum(line.actual for line in ballots),
     }
-    journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, **facts)
+    audit_trail.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, **facts)
     msgid = RECONCILED_WITH if differing(lines) else RECONCILED
     figures = (
         {"turnout": queries.turnout(round_.id)}
@@ -98,7 +99,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         | code_queries.build_code_count_facts(round_)
     )
     disclose_step(round_, "round.reconciled", msgid, now, figures, **facts)
-    if not differing(lines) and reconcile_queries.none_valid(round_, lines):
+    if not differing(lines) and reconciliation_queries.none_valid(round_, lines):
         round_.invalid = facts["ballots"]
         _leave_to_council(by, round_, NONE_VALID, facts["marks"], now)
 
@@ -109,7 +110,7 @@ def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: dat
     If few people voted, also delete the encrypted ballots now; otherwise the scheduler does.
     """
     round_.resolve_by = "council"
-    journal.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
+    audit_trail.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
         drop_sealed(round_)
     disclose_step(round_, "round.too_few", msgid, now, voted=voted, roll=round_.roll_size)
@@ -118,13 +119,13 @@ def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: dat
 def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     """Record and publish the round's current count differences, and tell staff the deadline for explaining them."""
     permit(by, "round.run", round_.place_id, round_.path)
-    lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
+    lines, differences = reconciliation_queries.lines(round_), reconciliation_queries.in_force(round_.id)
     require(
-        round_.state == "entering" and not reconcile_queries.matches_recorded(differences, lines),
+        round_.state == "entering" and not reconciliation_queries.matches_recorded(differences, lines),
         rules.BALLOTS_DIFFER,
     )
-    require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
-    until = reconcile_queries.last_due(round_.id) or reconcile_queries.explaining_until(now)
+    require(not reconciliation_queries.was_overdue(round_.id), reconciliation_rules.ONLY_VOID)
+    until = reconciliation_queries.last_due(round_.id) or reconciliation_queries.explaining_until(now)
     _request_explanation(by, round_, lines, DIFFERS, until, now)
 
 
@@ -133,9 +134,9 @@ def extend_explanation_deadline(by: Actor, round_: Round, now: datetime) -> bool
     publish it again; return whether it was extended.
     """
     permit(by, "round.run", round_.place_id, round_.path)
-    first_difference = reconcile_queries.first_found(round_.id)
-    if new_deadline := making_up.later_end(first_difference.opened_at, first_difference.due_at, now):
-        _request_explanation(by, round_, reconcile_queries.lines(round_), LONGER, new_deadline, now)
+    first_difference = reconciliation_queries.first_found(round_.id)
+    if new_deadline := outage_deadlines.later_end(first_difference.opened_at, first_difference.due_at, now):
+        _request_explanation(by, round_, reconciliation_queries.lines(round_), LONGER, new_deadline, now)
     return new_deadline is not None
 
 
@@ -143,7 +144,7 @@ def _request_explanation(
     by: Actor, round_: Round, lines: Sequence[PileCount], msgid: str, until: datetime, now: datetime
 ) -> None:
     """Replace the round's recorded discrepancies, publish any found and request an explanation by `until`."""
-    for row in reconcile_queries.in_force(round_.id):
+    for row in reconciliation_queries.in_force(round_.id):
         row.superseded_at = now
     db.session.flush()
     for line in differing(lines):
@@ -162,9 +163,9 @@ def _request_explanation(
     if not differing(lines):
         return
     facts = _count_discrepancies(lines)
-    journal.write_audit_entry(by, "round.differ", round_.ref, now, **facts)
+    audit_trail.write_audit_entry(by, "round.differ", round_.ref, now, **facts)
     disclose_step(round_, "round.difference", msgid, now, _build_pile_facts(lines), **facts, until=until)
-    reconcile_letters.explain(round_, until, now)
+    reconciliation_notifications.explain(round_, until, now)
 
 
 def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -> None:
@@ -174,21 +175,21 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
     Raises `Refused` after the deadline or if a discrepancy has no text.
     """
     permit(by, "round.explain", round_.place_id, round_.path)
-    differences = reconcile_queries.in_force(round_.id)
-    require(round_.state == "entering" and differences, reconcile_rules.NOTHING_TO_EXPLAIN)
-    require(not reconcile_queries.explained(differences), reconcile_rules.NOTHING_TO_EXPLAIN)
+    differences = reconciliation_queries.in_force(round_.id)
+    require(round_.state == "entering" and differences, reconciliation_rules.NOTHING_TO_EXPLAIN)
+    require(not reconciliation_queries.explained(differences), reconciliation_rules.NOTHING_TO_EXPLAIN)
     until = min(row.due_at for row in differences)
     if now >= until:
-        first_difference = reconcile_queries.first_found(round_.id)
-        making_up.require_none_owed(first_difference.opened_at, first_difference.due_at, now)
-    require(now < until, reconcile_rules.TOO_LATE, until=until)
-    require(all(words.get(row.pile, "").strip() for row in differences), reconcile_rules.SAY_WHAT)
+        first_difference = reconciliation_queries.first_found(round_.id)
+        outage_deadlines.require_none_owed(first_difference.opened_at, first_difference.due_at, now)
+    require(now < until, reconciliation_rules.TOO_LATE, until=until)
+    require(all(words.get(row.pile, "").strip() for row in differences), reconciliation_rules.SAY_WHAT)
     for row in differences:
         row.explanation = words[row.pile].strip()
         row.explained_by, row.explained_at = by.id, now
     lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
     facts = _count_discrepancies(lines)
-    journal.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
+    audit_trail.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
     explanation_facts: dict[str, Any] = {
         "explained_by": mark_person_name(by.name),
         "explanations": [
@@ -204,14 +205,14 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if step == "explaining":
-        for row in reconcile_queries.in_force(round_.id):
+        for row in reconciliation_queries.in_force(round_.id):
             if row.explained_at is None:
                 row.overdue_at = now
-    journal.write_audit_entry(by, "round.overdue", round_.ref, now, step=step, until=until.isoformat())
+    audit_trail.write_audit_entry(by, "round.overdue", round_.ref, now, step=step, until=until.isoformat())
     disclose_step(
         round_, "round.overdue", OVERDUE[step], now, {"held_by": "worker", "overdue_step": step}, until=until
     )
-    reconcile_letters.overdue(round_, STEPS[step], until, now)
+    reconciliation_notifications.overdue(round_, STEPS[step], until, now)
 
 
 def assess_discrepancy(round_: Round) -> Verdict:
@@ -221,8 +222,8 @@ def assess_discrepancy(round_: Round) -> Verdict:
     """
     if round_.ballots == 0:
         return Verdict(could=True, exact=False)
-    missing, surplus = count_missing_and_surplus(reconcile_queries.account(round_.id))
-    return count_queries.could_change(round_, missing, surplus)
+    missing, surplus = count_missing_and_surplus(reconciliation_queries.account(round_.id))
+    return decryption_queries.could_change(round_, missing, surplus)
 
 
 def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None) -> None:
@@ -232,10 +233,10 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
     `ahead` is the verdict, if computed before the transaction.
     """
     permit(by, "round.run", round_.place_id, round_.path)
-    lines = reconcile_queries.account(round_.id)
+    lines = reconciliation_queries.account(round_.id)
     require(
-        round_.state == "counted" and differing(lines) and reconcile_queries.proof(round_.id) is None,
-        reconcile_rules.NO_PROOF_NEEDED,
+        round_.state == "counted" and differing(lines) and reconciliation_queries.proof(round_.id) is None,
+        reconciliation_rules.NO_PROOF_NEEDED,
     )
     missing, surplus = count_missing_and_surplus(lines)
     verdict = assess_discrepancy(round_) if ahead is None else ahead
@@ -252,7 +253,7 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
         )
     )
     facts = _count_discrepancies(lines)
-    journal.write_audit_entry(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
+    audit_trail.write_audit_entry(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
     verdict_facts: dict[str, Any] = {"could_change": verdict.could, "proven": verdict.exact, "if_so": example}
     disclose_step(round_, "round.proven", _get_verdict_message(verdict), now, verdict_facts, **facts)
     if not verdict.could:
@@ -289,8 +290,8 @@ def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     request = void_queries.request_or_refuse(round_.id)
     request.carried, request.decided_at = False, now
-    journal.write_audit_entry(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
-    reconcile_letters.void_withdrawn(round_, now)
+    audit_trail.write_audit_entry(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
+    reconciliation_notifications.void_withdrawn(round_, now)
 
 
 def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference") -> VoidRequest:
@@ -299,14 +300,14 @@ def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason="", by_id=None, at=now)
     db.session.add(request)
-    journal.write_audit_entry(by, "round.move_void", round_.ref, now, ground=request.ground)
-    reconcile_letters.void_moved(round_, now)
+    audit_trail.write_audit_entry(by, "round.move_void", round_.ref, now, ground=request.ground)
+    reconciliation_notifications.void_moved(round_, now)
     return request
 
 
 def _build_pile_facts(lines: Sequence[PileCount]) -> dict[str, Any]:
     """Return the public log facts with the expected and actual count of each pile of ballots."""
-    return {"piles": [reconcile_rules.figures(line) for line in lines]}
+    return {"piles": [reconciliation_rules.figures(line) for line in lines]}
 
 
 def _count_discrepancies(lines: Sequence[PileCount]) -> dict[str, int]:

@@ -8,17 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from micro_projects.community.journal.waiting import NOW
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.time_placeholders import NOW
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
-from micro_projects.voting.counting.why.could_change import Verdict
-from micro_projects.voting.entry import queries as paper_entry_queries
+from micro_projects.voting.counting.explanations.could_change import Verdict
+from micro_projects.voting.double_entry import queries as double_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
-from micro_projects.voting.reconciliation import actions as reconcile_actions
-from micro_projects.voting.reconciliation import notifications as reconcile_letters
-from micro_projects.voting.reconciliation import queries as reconcile_queries
+from micro_projects.voting.reconciliation import actions, notifications
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.rounds.models import Round
@@ -30,8 +29,8 @@ EXPLAINING_REMIND = "round.explaining_remind"
 
 def to_reconcile(now: datetime) -> Iterator[Due]:
     """Yield the rounds ready to be reconciled: counts match or are explained, or turnout was too low to decrypt."""
-    entering = reconcile_queries.entering()
-    differences = reconcile_queries.load_differences(
+    entering = reconciliation_queries.entering()
+    differences = reconciliation_queries.load_differences(
         [pending.round.id for pending in entering if pending.ready and not pending.too_few]
     )
     for pending in entering:
@@ -46,22 +45,26 @@ def _are_explained(round_: Round, differences: Sequence[RoundDifference]) -> boo
 
     The counts are queried only once everything is explained, to keep each scheduler run cheap.
     """
-    if not reconcile_queries.explained(differences):
+    if not reconciliation_queries.explained(differences):
         return False
-    return reconcile_queries.matches_recorded(differences, reconcile_queries.lines(round_))
+    return reconciliation_queries.matches_recorded(differences, reconciliation_queries.lines(round_))
 
 
 def differing(now: datetime) -> Iterator[Due]:
     """Yield the rounds whose count differences are not those recorded, except rounds already published as overdue."""
     ready = [
-        pending.round for pending in reconcile_queries.entering() if pending.ready and not pending.too_few
+        pending.round
+        for pending in reconciliation_queries.entering()
+        if pending.ready and not pending.too_few
     ]
-    differences = reconcile_queries.load_differences([round_.id for round_ in ready])
+    differences = reconciliation_queries.load_differences([round_.id for round_ in ready])
     for round_ in ready:
         rows = differences[round_.id]
-        if reconcile_queries.matches_recorded(rows, reconcile_queries.lines(round_)):
+        if reconciliation_queries.matches_recorded(rows, reconciliation_queries.lines(round_)):
             continue
-        if not reconcile_queries.was_overdue(round_.id) and not reconcile_queries.sheets_awaited(round_, now):
+        if not reconciliation_queries.was_overdue(round_.id) and not reconciliation_queries.sheets_awaited(
+            round_, now
+        ):
             yield Due(f"{round_.id}:{max((row.id for row in rows), default=0)}", round_.state_since)
 
 
@@ -86,14 +89,16 @@ def entering_late(now: datetime) -> Iterator[Due]:
 def _list_entry_deadlines() -> list[tuple[Round, datetime, datetime]]:
     """Return (round, reminder time, deadline) for each round whose paper ballots are still being entered."""
     rounds = [
-        pending.round for pending in reconcile_queries.entering() if not pending.ready and not pending.too_few
+        pending.round
+        for pending in reconciliation_queries.entering()
+        if not pending.ready and not pending.too_few
     ]
     if not rounds:
         return []
-    working_days = places.calendar()
-    deadlines = [(round_, paper_entry_queries.deadline(round_, working_days)) for round_ in rounds]
+    working_days = place_queries.calendar()
+    deadlines = [(round_, double_entry_queries.deadline(round_, working_days)) for round_ in rounds]
     return [
-        (round_, reconcile_queries.reminded_at(deadline, working_days), deadline)
+        (round_, reconciliation_queries.reminded_at(deadline, working_days), deadline)
         for round_, deadline in deadlines
     ]
 
@@ -103,9 +108,9 @@ def explaining_remind(now: datetime) -> Iterator[Due]:
     unexplained = list(_iter_explanation_deadlines())
     if not unexplained:
         return
-    finished_keys, working_days = done_keys(EXPLAINING_REMIND), places.calendar()
+    finished_keys, working_days = done_keys(EXPLAINING_REMIND), place_queries.calendar()
     for round_id, deadline in unexplained:
-        at = reconcile_queries.reminded_at(deadline, working_days)
+        at = reconciliation_queries.reminded_at(deadline, working_days)
         if at <= now < deadline and str(round_id) not in finished_keys:
             yield Due(str(round_id), at)
 
@@ -119,12 +124,12 @@ def explaining_late(now: datetime) -> Iterator[Due]:
 
 def _iter_explanation_deadlines() -> Iterator[tuple[int, datetime]]:
     """Iterate over (round id, deadline) for the rounds with an unexplained discrepancy."""
-    return iter({row.round_id: row.due_at for row in reconcile_queries.unexplained()}.items())
+    return iter({row.round_id: row.due_at for row in reconciliation_queries.unexplained()}.items())
 
 
 def to_prove(now: datetime) -> Iterator[Due]:
     """Yield the counted rounds with a difference whose effect on the winners is not yet determined."""
-    for round_ in reconcile_queries.unproven():
+    for round_ in reconciliation_queries.unproven():
         yield Due(str(round_.id), round_.state_since)
 
 
@@ -135,12 +140,12 @@ def to_void(now: datetime) -> Iterator[Due]:
     or the decryption key is lost after closing; an earlier defeat does not prevent this. A lost-key motion is
     withdrawn once the key is back or no longer needed.
     """
-    for round_, motion_count in reconcile_queries.list_rounds_to_void():
+    for round_, motion_count in reconciliation_queries.list_rounds_to_void():
         yield Due(f"{round_.id}:{motion_count}", round_.state_since)
-    for round_, motion_count in reconcile_queries.keyless(now):
+    for round_, motion_count in reconciliation_queries.keyless(now):
         yield Due(f"{round_.id}:{motion_count}:key", round_.closes_at)
     # Keyed by state, so that it runs once per state even if hosts disagree about the key.
-    for round_ in reconcile_queries.key_found():
+    for round_ in reconciliation_queries.key_found():
         yield Due(f"{round_.id}:{round_.state}:found", now)
 
 
@@ -153,33 +158,33 @@ def reconcile(due: Due, now: datetime) -> None:
     """Run the scheduled job that checks a closed round's ballots against its voters, marks it reconciled and
     publishes the totals.
     """
-    reconcile_actions.reconcile(CLOCK_ACTOR, _load_round(due), now)
+    actions.reconcile(CLOCK_ACTOR, _load_round(due), now)
 
 
 def note_difference(due: Due, now: datetime) -> None:
     """Record and publish the due round's count differences."""
     round_ = _load_round(due)
-    require_due(paper_queries.ready(round_) and not reconcile_queries.sheets_awaited(round_, now))
-    reconcile_actions.note_difference(CLOCK_ACTOR, round_, now)
+    require_due(paper_queries.ready(round_) and not reconciliation_queries.sheets_awaited(round_, now))
+    actions.note_difference(CLOCK_ACTOR, round_, now)
 
 
 def remind_to_enter(due: Due, now: datetime) -> None:
     """Remind the due round's workers to enter its paper ballots."""
     round_ = _load_round(due)
-    reconcile_letters.enter(round_, reconcile_queries.entering_until(round_), now)
+    notifications.enter(round_, reconciliation_queries.entering_until(round_), now)
 
 
 def remind_to_explain(due: Due, now: datetime) -> None:
     """Remind the due round's staff to explain its count differences."""
     round_ = _load_round(due)
-    reconcile_letters.explain(round_, _require_explanation_deadline(round_), now)
+    notifications.explain(round_, _require_explanation_deadline(round_), now)
 
 
 def note_entering_late(due: Due, now: datetime) -> None:
     """Publish that the due round's paper entry is overdue."""
     round_ = _load_round(due)
     require_due(round_.state == "entering" and not paper_queries.ready(round_))
-    reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
+    actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
 
 
 def note_explaining_late(due: Due, now: datetime) -> None:
@@ -187,35 +192,35 @@ def note_explaining_late(due: Due, now: datetime) -> None:
     round_ = _load_round(due)
     deadline = _require_explanation_deadline(round_)
     require_due(deadline <= now)
-    if not reconcile_actions.extend_explanation_deadline(CLOCK_ACTOR, round_, now):
-        reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", deadline, now)
+    if not actions.extend_explanation_deadline(CLOCK_ACTOR, round_, now):
+        actions.note_overdue(CLOCK_ACTOR, round_, "explaining", deadline, now)
 
 
 def _require_explanation_deadline(round_: Round) -> datetime:
     """Return the deadline for explaining the round's discrepancies, aborting the job if none is outstanding."""
-    differences = reconcile_queries.in_force(round_.id)
-    require_due(round_.state == "entering" and not reconcile_queries.explained(differences))
+    differences = reconciliation_queries.in_force(round_.id)
+    require_due(round_.state == "entering" and not reconciliation_queries.explained(differences))
     return differences[-1].due_at
 
 
 def prove(due: Due, now: datetime, ahead: Verdict) -> None:
     """Store and publish the verdict `ahead` on whether the due round's difference could change a winner."""
-    reconcile_actions.prove(CLOCK_ACTOR, _load_round(due), now, ahead)
+    actions.prove(CLOCK_ACTOR, _load_round(due), now, ahead)
 
 
 def move_void(due: Due, now: datetime) -> None:
     """File the system's motion to void the due round, or withdraw it if the lost key is back."""
     round_ = _load_round(due)
     if due.key.endswith(":found"):
-        require_due(round_ in reconcile_queries.key_found())
-        reconcile_actions.withdraw_void(CLOCK_ACTOR, round_, now)
+        require_due(round_ in reconciliation_queries.key_found())
+        actions.withdraw_void(CLOCK_ACTOR, round_, now)
         return
     if due.key.endswith(":key"):
         require_due(round_.state in RUNNING and keys.is_lost(round_))
-        reconcile_actions.move_void(CLOCK_ACTOR, round_, now, "key")
+        actions.move_void(CLOCK_ACTOR, round_, now, "key")
         return
     require_due(round_.state in ("entering", "counted"))
-    reconcile_actions.move_void(CLOCK_ACTOR, round_, now)
+    actions.move_void(CLOCK_ACTOR, round_, now)
 
 
 JOBS = (
@@ -229,7 +234,7 @@ JOBS = (
         "round.prove",
         to_prove,
         prove,
-        ahead=lambda due: reconcile_actions.assess_discrepancy(_load_round(due)),
+        ahead=lambda due: actions.assess_discrepancy(_load_round(due)),
         among=Round.state == "counted",
     ),
     Job(
@@ -237,6 +242,6 @@ JOBS = (
         to_void,
         move_void,
         among=Round.state.in_(("open", "entering", "reconciled", "counted")) & (Round.closes_at <= NOW)
-        | reconcile_queries.MOVED_FOR_KEY,
+        | reconciliation_queries.MOVED_FOR_KEY,
     ),
 )

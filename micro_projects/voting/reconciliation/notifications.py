@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.people import queries as people
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -53,5 +53,5 @@ def void_withdrawn(round_: Round, now: datetime) -> None:
 
 def _notify_roles(round_: Round, roles: tuple[str, ...], message: Sentence, page: str, now: datetime) -> None:
     """Immediately notify the holders of `roles` in the round's area, linking to `page` under the round."""
-    recipients = {holder.person_id for holder in people.holders(round_.path, now, roles)}
+    recipients = {holder.person_id for holder in people_queries.holders(round_.path, now, roles)}
     send_notification(recipients, message, f"/rounds/{round_.code}{page}", now, at_once=True)

@@ -11,14 +11,14 @@ from flask import render_template
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tasks import TaskItem
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
-from micro_projects.voting.reconciliation import queries as reconcile_queries
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation.models import RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import ACTUAL, EXPECTED, PILES, PileCount, differing
 from micro_projects.voting.rounds import queries
@@ -66,11 +66,11 @@ def page(round_: Round) -> Page:
     entering = round_.state == "entering"
     finish = paper_queries.finish(round_.id)
     waits_for_paper = entering and finish is None and bool(queries.turnout(round_.id).get("paper"))
-    differences = reconcile_queries.in_force(round_.id)
-    lines = reconcile_queries.account(round_.id)
+    differences = reconciliation_queries.in_force(round_.id)
+    lines = reconciliation_queries.account(round_.id)
     if not lines and differences:
         lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
-    proof = reconcile_queries.proof(round_.id) if differing(lines) and round_.opened_at else None
+    proof = reconciliation_queries.proof(round_.id) if differing(lines) and round_.opened_at else None
     waits_for_sheets = (
         entering
         and not (waits_for_paper or finish or differences)
@@ -78,13 +78,13 @@ def page(round_: Round) -> Page:
     )
     until = min((row.due_at for row in differences), default=None)
     if waits_for_paper or waits_for_sheets:
-        until = reconcile_queries.entering_until(round_)
+        until = reconciliation_queries.entering_until(round_)
     explainer_ids = [row.explained_by for row in differences if row.explained_by]
     return Page(
         lines=lines,
         rows=[_build_pile_row(line) for line in lines],
         known=differences,
-        said_by=people.names(explainer_ids) if explainer_ids else {},
+        said_by=people_queries.names(explainer_ids) if explainer_ids else {},
         proof=proof,
         witness=_describe_example(round_, proof),
         waits_for_paper=waits_for_paper,
@@ -137,10 +137,10 @@ def _describe_example(round_: Round, proof: RoundProof | None) -> dict[str, Any]
 
 def difference(round_: Round, actor: Actor | None) -> Markup:
     """Render the round page's panel on a count difference, its explanation and its effect. Two queries."""
-    differences = reconcile_queries.in_force(round_.id)
-    proof = reconcile_queries.proof(round_.id) if round_.opened_at else None
+    differences = reconciliation_queries.in_force(round_.id)
+    proof = reconciliation_queries.proof(round_.id) if round_.opened_at else None
     lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
-    explained = reconcile_queries.explained(differences)
+    explained = reconciliation_queries.explained(differences)
     may_explain = actor is not None and actor.holds(EXPLAINERS, round_.path)
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
@@ -161,7 +161,7 @@ def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     paths = [holding.path for holding in actor.holdings if holding.role in EXPLAINERS]
     items = []
     if paths:
-        for round_, until in reconcile_queries.to_explain().items():
+        for round_, until in reconciliation_queries.to_explain().items():
             if any(round_.path.startswith(path) for path in paths):
                 facts = {"round": round_.code}
                 items.append(

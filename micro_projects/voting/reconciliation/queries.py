@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Exists, Select, case, exists, func, or_, select
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import Calendar, take_working_days
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.voting.entry import queries as paper_entry_queries
+from micro_projects.voting.double_entry import queries as double_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
@@ -157,7 +157,7 @@ def may_be_adopted(round_: Round) -> bool:
 
 def entering_until(round_: Round) -> datetime:
     """Return the deadline for entering the round's paper ballots."""
-    return paper_entry_queries.deadline(round_)
+    return double_entry_queries.deadline(round_)
 
 
 def sheets_awaited(round_: Round, now: datetime) -> bool:
@@ -174,7 +174,7 @@ def sheets_awaited(round_: Round, now: datetime) -> bool:
 
 def explaining_until(now: datetime) -> datetime:
     """Return the deadline for explaining a difference found now."""
-    return places.due_after(now, EXPLAIN_DAYS)
+    return place_queries.due_after(now, EXPLAIN_DAYS)
 
 
 def reminded_at(until: datetime, working_days: Calendar) -> datetime:

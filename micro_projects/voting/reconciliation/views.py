@@ -10,10 +10,10 @@ from flask import render_template, url_for
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.opening import recounting
-from micro_projects.voting.reconciliation import actions as reconcile_actions
-from micro_projects.voting.reconciliation import pages as reconcile_pages
-from micro_projects.voting.reconciliation import queries as reconcile_queries
+from micro_projects.voting.decryption import recounting
+from micro_projects.voting.reconciliation import actions
+from micro_projects.voting.reconciliation import pages as reconciliation_pages
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation.forms import ExplainForm
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.reconciliation.rules import PILES
@@ -36,7 +36,7 @@ def reconciliation(code: str) -> Any:
 
 def _render_reconciliation(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
     """Render a round's reconciliation page, with the explanation form if the viewer may use it."""
-    page = reconcile_pages.page(round_)
+    page = reconciliation_pages.page(round_)
     record_version(_encode_version(page.known))
     if not page.open:
         form = None
@@ -66,13 +66,13 @@ def _encode_version(differences: Sequence[RoundDifference]) -> str:
 def explain(code: str) -> Any:
     """Submit the written explanation of every difference."""
     round_, by = queries.round_or_404(code), get_actor()
-    form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
+    form = ExplainForm.asking([row.pile for row in reconciliation_pages.page(round_).known])
 
     def save_explanation(at: datetime) -> None:
         """Save the explanation, unless the discrepancies changed after the page was loaded."""
         permit(by, "round.explain", round_.place_id, round_.path)
-        require_unchanged(_encode_version(reconcile_queries.in_force(round_.id)))
-        reconcile_actions.explain(by, round_, form.words(), at)
+        require_unchanged(_encode_version(reconciliation_queries.in_force(round_.id)))
+        actions.explain(by, round_, form.words(), at)
 
     return handle_form(
         form,

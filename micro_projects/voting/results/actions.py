@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import batch_notifications
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox.actions import batch_notifications
 from micro_projects.deliberation.council.motions.queries import decided_in_office
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.extensions import db
@@ -23,22 +23,22 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import disclose_not_voted_again, transition_each
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.proposals.proposal.transitions import disclose_not_voted_again, transition_each
+from micro_projects.voting import hookspecs as voting_hookspecs
+from micro_projects.voting.decryption import actions as decryption_actions
+from micro_projects.voting.exclusive_groups import queries as exclusive_group_queries
 from micro_projects.voting.freezing.queries import (
     filter_in_non_void_round,
     lacks_money,
     never_rewritten,
     roll_until,
 )
-from micro_projects.voting.groups import queries as group_queries
-from micro_projects.voting.opening import actions as count_actions
-from micro_projects.voting.reconciliation import queries as reconcile_queries
-from micro_projects.voting.reconciliation import rules as reconcile_rules
-from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import enrolment, notifications, queries, rules, telling, void_queries
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
+from micro_projects.voting.reconciliation import rules as reconciliation_rules
+from micro_projects.voting.results import files
+from micro_projects.voting.rounds import announcements, enrolment, notifications, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
-from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
+from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
@@ -94,10 +94,10 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
 
     Raises `Refused` if a count difference could change a winner or went unexplained.
     """
-    require(not reconcile_queries.could_change(round_), reconcile_rules.COULD_CHANGE)
-    require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
-    require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
-    journal.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
+    require(not reconciliation_queries.could_change(round_), reconciliation_rules.COULD_CHANGE)
+    require(not reconciliation_queries.was_overdue(round_.id), reconciliation_rules.ONLY_VOID)
+    require(reconciliation_queries.may_be_adopted(round_), reconciliation_rules.NOT_SETTLED)
+    audit_trail.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
     by_office = decided_in_office("result.adopt", [round_.id], now)
     _publish_adoption(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
 
@@ -106,7 +106,7 @@ def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> No
     """Publish that the round's result was adopted and emit the `result_adopted` hook."""
     winners, spent = _total_funded_projects(round_)
     disclose_step(round_, "round.adopted", msgid, now, winners=winners, spent=spent)
-    voting_hooks.result_adopted.emit(round_, by, now)
+    voting_hookspecs.result_adopted.emit(round_, by, now)
 
 
 def _total_funded_projects(round_: Round) -> tuple[int, Money]:
@@ -140,10 +140,10 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     funded = carried and not excluded and spent + line.cost <= round_.budget
     db.session.add(Allocation(project_id=line.id, place=decided_count + 1, funded=funded, explanation=""))
     db.session.flush()
-    count_actions.resolve(by, proposal_id, funded, round_, now)
+    decryption_actions.resolve(by, proposal_id, funded, round_, now)
     if decided_count + 1 == len(lines):
         enrolment.finish(round_)
-        journal.apply_transition(round_, MACHINE, "resolve", by=by, at=now)
+        audit_trail.apply_transition(round_, MACHINE, "resolve", by=by, at=now)
         _publish_adoption(
             by, round_, RESOLVED_WITH_OFFICE if _count_decided_by_office(round_) else RESOLVED, now
         )
@@ -169,7 +169,7 @@ def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) 
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason=reason, by_id=by.id, at=now)
     db.session.add(request)
-    journal.write_audit_entry(by, "round.ask_void", round_.ref, now, ground=ground)
+    audit_trail.write_audit_entry(by, "round.ask_void", round_.ref, now, ground=ground)
     return request
 
 
@@ -179,7 +179,7 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
     require(request.carried is None, rules.NO_VOID_REQUEST)
     require(request.consented_at is None, rules.CONSENTED)
     request.consented_by, request.consented_at = by.id, now
-    journal.write_audit_entry(by, "round.consent_void", round_.ref, now, ground=request.ground)
+    audit_trail.write_audit_entry(by, "round.consent_void", round_.ref, now, ground=request.ground)
 
 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
@@ -210,13 +210,13 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     has_few_ballots = few_voted(round_)
     if has_few_ballots and lacks_roots(round_):
         fix_roots(round_)
-    voting_hooks.round_voiding.emit(round_, by, now)
-    journal.apply_transition(round_, MACHINE, "void", by=by, at=now, ground=ground)
+    voting_hookspecs.round_voiding.emit(round_, by, now)
+    audit_trail.apply_transition(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
     if has_few_ballots:
         drop_sealed(round_)
     outcome, unrewritten = _return_proposals_to_ballot(by, round_, now)
-    telling.voided(round_, outcome in (VOIDED, VOIDED_IN_PART), now)
+    announcements.voided(round_, outcome in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
         notifications.put_roll_right(round_, until, now)
     msgid = WITHOUT_VOTE.get(outcome, outcome) if round_.without_vote else outcome
@@ -229,7 +229,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     disclose_about(round_, "round.voided", message, at=now, facts=facts)
     if unrewritten:
         disclose_not_voted_again(unrewritten, now)
-    voting_hooks.round_voided.emit(round_, by, now)
+    voting_hookspecs.round_voided.emit(round_, by, now)
 
 
 def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
@@ -238,7 +238,7 @@ def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tupl
     Returns the message id for the log entry, and the proposals ended instead because they cannot be approved.
     """
     proposals = queries.proposals_of(round_.id)
-    excluded = group_queries.excluded(
+    excluded = exclusive_group_queries.excluded(
         [candidate.id for candidate in proposals if candidate.state == "not_funded"]
     )
     to_return = [
@@ -284,7 +284,7 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
         ):
             message = build_message(NONE_LEFT, round=last_round.code)
             disclose_about(last_round, rules.NOT_REPEATED, message, at=now, facts={"round": last_round.code})
-            telling.not_repeated(last_round, now)
+            announcements.not_repeated(last_round, now)
 
 
 def _mark_not_funded(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
@@ -311,7 +311,7 @@ def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
     fix_roots(round_, ahead)
-    journal.write_audit_entry(by, "round.fix_void", round_.ref, now)
+    audit_trail.write_audit_entry(by, "round.fix_void", round_.ref, now)
     disclose_step(round_, "round.void_roots", VOID_ROOTS, now, roots(round_))
 
 
@@ -322,7 +322,7 @@ def post_result(
     by: Actor,
     round_: Round,
     now: datetime,
-    attachments: round_files.Attachments | None = None,
+    attachments: files.Attachments | None = None,
     supersedes: Notice | None = None,
     reason_code: str | None = None,
 ) -> Notice:
@@ -334,7 +334,7 @@ def post_result(
     owner = db.session.get_one(SubjectRow, round_.cycle_id)
     lines = queries.result(round_.id)
     with_office = round_.resolve_by == "council" and _count_decided_by_office(round_) > 0
-    telling.result(round_, _total_funded_projects(round_)[0], now, with_office=with_office)
+    announcements.result(round_, _total_funded_projects(round_)[0], now, with_office=with_office)
     subjects = [round_.ref] + [
         Subject("proposal", line.project.proposal_id) for line in lines if line.project.proposal_id
     ]
@@ -347,7 +347,7 @@ def post_result(
         _build_result_message(round_),
         now,
         facts=_build_result_facts(round_, lines) | ({"correction": mark_user_text(answer)} if answer else {}),
-        attachments=round_files.attachments(round_) if attachments is None else attachments,
+        attachments=files.attachments(round_) if attachments is None else attachments,
         supersedes=supersedes,
         reason_code=reason_code,
         simplified=round_.simplified,
@@ -376,10 +376,10 @@ def _build_result_message(round_: Round) -> Sentence:
 
 def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
     """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
-    discrepancies = reconcile_rules.differing(reconcile_queries.account(round_.id))
+    discrepancies = reconciliation_rules.differing(reconciliation_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     return ({} if round_.ballots is None else rule) | {
-        "differences": [reconcile_rules.figures(line) for line in discrepancies],
+        "differences": [reconciliation_rules.figures(line) for line in discrepancies],
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
         "resolve_by": round_.resolve_by,

@@ -7,24 +7,24 @@ import io
 import json
 from collections.abc import Sequence
 
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.proposals.proposal.page_queries import decided_by_office
-from micro_projects.tables import rows as csv_file
+from micro_projects.tables import rows as table_rows
 from micro_projects.voting.counting import Count
-from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
-from micro_projects.voting.counting.round_json import Record, write_json
-from micro_projects.voting.counting.words.texts import (
+from micro_projects.voting.counting.messages.texts import (
     Formatter,
     Translate,
     describe_method,
     describe_projects,
 )
-from micro_projects.voting.opening import explaining
-from micro_projects.voting.opening import queries as count_queries
-from micro_projects.voting.results import file_about, noticed
+from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
+from micro_projects.voting.counting.round_json import Record, write_json
+from micro_projects.voting.decryption import explanation_json
+from micro_projects.voting.decryption import queries as decryption_queries
+from micro_projects.voting.results import export_metadata, notice_queries
 from micro_projects.voting.rounds import queries, record_content, rules
 from micro_projects.voting.rounds.models import Round
 
@@ -62,7 +62,9 @@ def records_csv(round_: Round) -> str:
             " ".join(parsed.ballot.projects),
             " ".join(str(points) for points in parsed.ballot.points),
         ]
-        writer.writerow([*map(csv_file.escape_formula, row), *([parsed.receipt] if round_.receipts else [])])
+        writer.writerow(
+            [*map(table_rows.escape_formula, row), *([parsed.receipt] if round_.receipts else [])]
+        )
     return out.getvalue()
 
 
@@ -76,7 +78,10 @@ def records_pb(round_: Round, counted: Count | None = None) -> str:
         BallotRecord(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)
     ]
     return write(
-        counted or count_queries.counted(round_), file_about.build_metadata(round_), records, unit=FEN
+        counted or decryption_queries.counted(round_),
+        export_metadata.build_metadata(round_),
+        records,
+        unit=FEN,
     )
 
 
@@ -96,8 +101,8 @@ def round_json(round_: Round, counted: Count | None = None) -> str:
         "turnout": queries.turnout(round_.id),
         "invalid": round_.invalid,
     }
-    counted = counted or count_queries.counted(round_)
-    return write_json(counted, file_about.build_metadata(round_), records, unit=FEN, more=extra_fields)
+    counted = counted or decryption_queries.counted(round_)
+    return write_json(counted, export_metadata.build_metadata(round_), records, unit=FEN, more=extra_fields)
 
 
 def result_json(round_: Round) -> str:
@@ -134,7 +139,7 @@ def result_json(round_: Round) -> str:
 def explanations(lines: Sequence[queries.ResultRow], said: Formatter) -> dict[str, str]:
     """Return each project's stored explanation as a paragraph, by project code."""
     stored = [line.allocation.explanation for line in lines if line.allocation]
-    parsed = [explaining.read(text) for text in stored if text]
+    parsed = [explanation_json.read(text) for text in stored if text]
     return {project: said.text(sentences) for project, sentences in describe_projects(parsed, said).items()}
 
 
@@ -197,7 +202,7 @@ def attachments(round_: Round) -> Attachments:
         reasons = explain_council_outcomes(round_, lines, build_formatter(str, lines))
         text = "\n".join(f"“{line.project.title}”：{reasons[line.project.code]}" for line in lines)  # zh only
         return {"explanations": ("text/plain", text.encode())}
-    counted = count_queries.counted(round_)
+    counted = decryption_queries.counted(round_)
     parts = {
         "explanations": ("text/plain", build_explanation_text(round_, counted).encode()),
         "result.json": ("application/json", result_json(round_).encode()),
@@ -214,7 +219,7 @@ def attachments(round_: Round) -> Attachments:
 
 def attached_to(notice: Notice) -> Attachments | None:
     """Return the unredacted result files of an earlier D3 notice for reuse, or None if it had none."""
-    parts = [part for part in notices.parts(notices.entry_of(notice)) if part.name in ATTACHED]
+    parts = [part for part in log_queries.parts(log_queries.entry_of(notice)) if part.name in ATTACHED]
     unredacted = {part.name: (part.media, part.body) for part in parts if part.body is not None}
     return unredacted if parts else None
 
@@ -225,7 +230,7 @@ def export(round_: Round, format_: str) -> str:
     Raises `Refused` for an unknown format, or if that file is redacted in the round's notice.
     """
     require(format_ in FORMATS, rules.NO_FORMAT, format=format_)
-    noticed.require_public(round_, _PARTS[format_])
+    notice_queries.require_public(round_, _PARTS[format_])
     return FORMATS[format_](round_)
 
 

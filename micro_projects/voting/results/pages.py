@@ -15,11 +15,9 @@ from flask_babel import gettext as _
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
-from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.ties import TieRule
-from micro_projects.voting.counting.why.explained import Explanation, SharesFigures
-from micro_projects.voting.counting.words.shares import votes
-from micro_projects.voting.counting.words.texts import (
+from micro_projects.voting.counting.explanations.explanation_data import Explanation, SharesFigures
+from micro_projects.voting.counting.messages.shares import votes
+from micro_projects.voting.counting.messages.texts import (
     Formatter,
     Method,
     describe_method,
@@ -27,8 +25,10 @@ from micro_projects.voting.counting.words.texts import (
     sentences,
     tie_sentence,
 )
-from micro_projects.voting.opening import explaining
-from micro_projects.voting.results import files as round_files
+from micro_projects.voting.counting.round_data import Number
+from micro_projects.voting.counting.ties import TieRule
+from micro_projects.voting.decryption import explanation_json
+from micro_projects.voting.results import files
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.pages import amounts
@@ -124,11 +124,11 @@ def amount(round_: Round) -> Callable[[Number], Money]:
 def build_result_page(round_: Round) -> ResultPage:
     """Build the result page's data from the round's stored count."""
     lines = queries.result(round_.id)
-    formatter = round_files.build_formatter(_, lines, amounts(round_.currency))
+    formatter = files.build_formatter(_, lines, amounts(round_.currency))
     rows = _build_rows(round_, lines, formatter)
     explanations = [row.plain for row in rows if row.plain]
     official_outcomes = [line.project.official for line in lines if line.project.official]
-    threshold = explaining.figure(round_.least) if round_.least is not None else None
+    threshold = explanation_json.figure(round_.least) if round_.least is not None else None
     by_shares = any(explanation.shares for explanation in explanations)
     return ResultPage(
         rows=rows,
@@ -151,7 +151,7 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
     explanations = {line.project.code: _read_explanation(line) for line in lines}
     winners = index_by_purchase(explanation for explanation in explanations.values() if explanation)
     council_reasons = (
-        {} if all(explanations.values()) else round_files.explain_council_outcomes(round_, lines, formatter)
+        {} if all(explanations.values()) else files.explain_council_outcomes(round_, lines, formatter)
     )
     for rank, line in enumerate(lines, start=1):
         explanation, cost = explanations[line.project.code], line.project.cost.fen
@@ -168,7 +168,7 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
                 code=line.project.code,
                 title=line.project.title,
                 url=_build_proposal_url(line),
-                score=explaining.figure(line.tally.score) if line.tally else 0,
+                score=explanation_json.figure(line.tally.score) if line.tally else 0,
                 cost=money_type(cost),
                 spent=money_type(spent),
                 funded=funded,
@@ -191,7 +191,7 @@ def _strip_project_name(sentence: str, name: str) -> str:
 def _read_explanation(line: queries.ResultRow) -> Explanation | None:
     """Return a result row's stored explanation, or None if the council decided."""
     stored = line.allocation.explanation if line.allocation else ""
-    return explaining.read(stored) if stored else None
+    return explanation_json.read(stored) if stored else None
 
 
 def _build_proposal_url(line: queries.ResultRow) -> str:

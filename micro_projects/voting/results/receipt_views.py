@@ -16,12 +16,11 @@ from wtforms import StringField, SubmitField
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.keepers.queries import get_closing_time
-from micro_projects.voting.results import files as round_files
-from micro_projects.voting.results import noticed, receipt_queries
+from micro_projects.voting.results import files, notice_queries, receipt_queries
 from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web import context
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -54,7 +53,7 @@ def look_up(code: str) -> Any:
     round_, form = queries.round_or_404(code), FindForm()
     if not form.validate():
         return _render_lookup_page(round_, form, None, 422)
-    round_files.require_records(round_)
+    files.require_records(round_)
     if not receipts.is_well_formed(form.code.data):
         return _render_lookup_page(round_, form, None, mistyped=True)
     record = receipt_queries.record(round_.id, receipts.hash_of(form.code.data, form.word.data or ""))
@@ -93,8 +92,8 @@ def _render_lookup_page(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
         counted=round_.state in rules.COUNTED,
-        public=round_.receipts and not round_.imported and round_files.records_public(round_),
-        withheld="records.csv" in noticed.load_result_notice(round_).withheld,
+        public=round_.receipts and not round_.imported and files.records_public(round_),
+        withheld="records.csv" in notice_queries.load_result_notice(round_).withheld,
         lines=queries.projects(round_.id),
     )
     return _build_uncached_response(page, status)
@@ -140,7 +139,7 @@ def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
     if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None
     void = round_.state == "void"
-    can_look_up = not void and round_.receipts and round_files.records_public(round_)
+    can_look_up = not void and round_.receipts and files.records_public(round_)
     closed = round_.state in AFTER or (void and round_.closes_at <= round_.state_since)
     can_check_own = actor is not None and not void
     if not (can_look_up or closed or can_check_own):

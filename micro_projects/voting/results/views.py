@@ -8,17 +8,16 @@ from typing import Any
 from flask import Response, render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.disclosure.periods.queries import seems_over_after
+from micro_projects.disclosure.extensions.queries import seems_over_after
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.keepers.queries import get_closing_time
-from micro_projects.voting.reconciliation import queries as reconcile_queries
-from micro_projects.voting.results import files as round_files
-from micro_projects.voting.results import noticed
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
+from micro_projects.voting.results import files, notice_queries
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
-from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -32,7 +31,7 @@ def result(code: str) -> Any:
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     is_counted = round_.state in rules.COUNTED
-    result_notice = noticed.load_result_notice(round_)
+    result_notice = notice_queries.load_result_notice(round_)
     return render_template(
         "voting/results/result.html",
         round=round_,
@@ -40,7 +39,7 @@ def result(code: str) -> Any:
         pages=pages,
         crumbs=pages.breadcrumbs(round_),
         counted=is_counted,
-        held=round_.state == "counted" and reconcile_queries.could_change(round_),
+        held=round_.state == "counted" and reconciliation_queries.could_change(round_),
         amount=result_pages.amount(round_),
         at=now(),
         closes=get_closing_time(round_, now()),
@@ -51,7 +50,7 @@ def result(code: str) -> Any:
         owed=result_notice.notice and seems_over_after(result_notice.notice, result_notice.outages, now()),
         vote_owed=seems_closed(round_, now()),
         withheld=result_notice.withheld,
-        records=round_files.records_public(round_),
+        records=files.records_public(round_),
     )
 
 
@@ -61,11 +60,15 @@ def why(code: str, number: int) -> Any:
     """Show the detailed explanation for the project ranked `number`."""
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
-    noticed.require_public(round_, "explanations")
+    notice_queries.require_public(round_, "explanations")
     detail = result_pages.build_project_detail(round_, number)
     crumbs = [*pages.breadcrumbs(round_), (_("投票结果"), url_for("voting.result", code=code))]
     return render_template(
-        "voting/results/why.html", round=round_, title=pages.title_of(round_), crumbs=crumbs, told=detail
+        "voting/results/explanation.html",
+        round=round_,
+        title=pages.title_of(round_),
+        crumbs=crumbs,
+        told=detail,
     )
 
 
@@ -73,9 +76,7 @@ def why(code: str, number: int) -> Any:
 @allow("round.read")
 def records_csv(code: str) -> Any:
     """Download a counted round's cast-vote records as CSV."""
-    return _send_file(
-        round_files.records_csv(_require_public_part(code, "records.csv")), "text/csv", f"{code}.csv"
-    )
+    return _send_file(files.records_csv(_require_public_part(code, "records.csv")), "text/csv", f"{code}.csv")
 
 
 @bp.get("/rounds/<code>/records.pb")
@@ -83,7 +84,7 @@ def records_csv(code: str) -> Any:
 def records_pb(code: str) -> Any:
     """Download a counted round in Pabulib's format."""
     return _send_recounted_file(
-        _require_public_part(code, "records.pb"), round_files.records_pb, "text/plain", f"{code}.pb"
+        _require_public_part(code, "records.pb"), files.records_pb, "text/plain", f"{code}.pb"
     )
 
 
@@ -93,7 +94,7 @@ def round_json(code: str) -> Any:
     """Download the complete round as JSON, for recounting with ``micro-projects tally``."""
     return _send_recounted_file(
         _require_public_part(code, "round.json"),
-        round_files.round_json,
+        files.round_json,
         "application/json",
         f"{code}.round.json",
     )
@@ -104,20 +105,20 @@ def round_json(code: str) -> Any:
 def result_json(code: str) -> Any:
     """Download the round's result as JSON."""
     return _send_file(
-        round_files.result_json(_require_public_part(code, "result.json")), "application/json", f"{code}.json"
+        files.result_json(_require_public_part(code, "result.json")), "application/json", f"{code}.json"
     )
 
 
 def _require_public_part(code: str, part: str) -> Round:
     """Return the round with this code. Raises `Refused` (410) if the file `part` is redacted in its notice."""
     round_ = queries.round_or_404(code)
-    noticed.require_public(round_, part)
+    notice_queries.require_public(round_, part)
     return round_
 
 
 def _send_recounted_file(round_: Round, render: Callable[[Round], str], media: str, name: str) -> Response:
     """Return a download whose generation recounts the round, under the concurrency limit."""
-    round_files.require_records(round_)
+    files.require_records(round_)
     with concurrency_limit.acquire_slot():
         return _send_file(render(round_), media, name)
 

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import delete
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.jobs import require_due
@@ -17,9 +17,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.keepers import queries as keeper_queries
-from micro_projects.voting.keepers.rules import NOT_KEPT_YET
 from micro_projects.voting.rounds import (
+    announcements,
     casting,
     enrolment,
     keys,
@@ -27,15 +26,16 @@ from micro_projects.voting.rounds import (
     queries,
     receipts,
     rules,
-    telling,
 )
 from micro_projects.voting.rounds.casting_queries import with_epochs
-from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
-from micro_projects.voting.rounds.lost_days import after_outages
+from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
+from micro_projects.voting.rounds.outage_extension import after_outages
 from micro_projects.voting.rounds.queries import NOBODY, CastingRound
 from micro_projects.voting.rounds.roots import Roots, refresh_roots
 from micro_projects.voting.rounds.rules import MACHINE
+from micro_projects.voting.trustees import queries as trustee_queries
+from micro_projects.voting.trustees.rules import NOT_KEPT_YET
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -63,7 +63,7 @@ def cast(
     voter_status = queries.get_voter_status(round_.id, by.id)
     sealed = casting.seal(round_, voter_status, "web", ballot, word, now, sheet=sheet)
     casting.write([sealed])
-    journal.write_at_once([(by, "ballot.cast", round_.ref)], now)
+    audit_trail.write_at_once([(by, "ballot.cast", round_.ref)], now)
     return sealed.receipt
 
 
@@ -111,7 +111,7 @@ def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.R
             audit_entries.append((submission.by, "ballot.cast", round_.ref))
     if sealed:
         casting.write(sealed)
-        journal.write_at_once(audit_entries, now)
+        audit_trail.write_at_once(audit_entries, now)
     return results
 
 
@@ -119,12 +119,12 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
     """Open a frozen round for voting, then publish and announce it (P10). Late key trustees delay its closing."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.opens_at, rules.NOT_OPEN_YET, opens=round_.opens_at)
-    require(keeper_queries.may_open(round_), NOT_KEPT_YET)
+    require(trustee_queries.may_open(round_), NOT_KEPT_YET)
     enrolment.finish(round_)
-    journal.apply_transition(round_, MACHINE, "open", by=by, at=now)
-    round_.closes_at += timedelta(days=keeper_queries.late_days(round_))
+    audit_trail.apply_transition(round_, MACHINE, "open", by=by, at=now)
+    round_.closes_at += timedelta(days=trustee_queries.late_days(round_))
     disclose_step(round_, "round.opened", OPENED, now, roll=round_.roll_size, closes=round_.closes_at)
-    telling.began(round_, now)
+    announcements.began(round_, now)
 
 
 def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
@@ -140,21 +140,21 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     facts = {"roll": round_.roll_size, "voted": voted}
     if new_closing := after_outages(round_, now):
         round_.closes_at = new_closing
-        journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts, reason="outage")
+        audit_trail.write_audit_entry(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=new_closing)
-        telling.announce_extension(round_, now)
+        announcements.announce_extension(round_, now)
         notifications.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
         require_due(not keys.is_lost(round_))  # Wait until the round is voided or its key is found.
         round_.extended_from = round_.closes_at
         round_.closes_at = rules.extended_until(round_.closes_at, round_.extension_days, now)
-        journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts)
+        audit_trail.write_audit_entry(by, "round.extend", round_.ref, now, **facts)
         msgid = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
         disclose_step(round_, "round.extended", msgid, now, **facts, closes=round_.closes_at)
         notifications.leave_box_shut(round_, now)
         return
-    journal.apply_transition(round_, MACHINE, "close", by=by, at=now, **facts)
+    audit_trail.apply_transition(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)
     disclose_step(round_, "round.closed", CLOSED, now, **facts, turnout=by_channel, **roots(round_))
 
@@ -180,7 +180,7 @@ def roots(round_: Round) -> dict[str, str]:
 def enter(by: Actor, round_: Round, now: datetime) -> None:
     """Move a closed round to the state in which paper ballots, if any, are entered."""
     permit(by, "round.run", round_.place_id, round_.path)
-    journal.apply_transition(round_, MACHINE, "enter", by=by, at=now)
+    audit_trail.apply_transition(round_, MACHINE, "enter", by=by, at=now)
 
 
 def few_voted(round_: Round) -> bool:

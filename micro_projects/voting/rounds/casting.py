@@ -22,8 +22,8 @@ from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
-from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
+from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.voting.rounds.queries import CastingRound, VoterStatus
 
 

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, bindparam, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from sqlalchemy import Text, case, cast, delete, func, literal_column, select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import seen
+from micro_projects.community.people.roll import change_detection
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -47,7 +47,7 @@ def read(unit: str, place_id: int, ahead: RollSnapshot | None = None) -> RollSna
 
     Returns the earlier snapshot `ahead` if no audit entry has been written since.
     """
-    last_audit_id = seen.get_last_audit_id()
+    last_audit_id = change_detection.get_last_audit_id()
     if ahead is not None and ahead.since == last_audit_id:
         return ahead
     encoded = cast(RollEntry.id, Text)

@@ -12,12 +12,13 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, func, select
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.rules import VOTE_JOINED
 from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
 _BATCH_SIZE = 10_000
@@ -114,3 +115,27 @@ def _moved_since_freezing(round_id: int) -> set[int]:
     )
     corrections = map(json.loads, db.session.scalars(query))
     return {facts["entry"] for facts in corrections if {"household", MOVED} & set(facts.get("what", ()))}
+
+
+_HOUSEHOLD_MESSAGES = (
+    N_(
+        "%(place)s%(year)d年第%(number)d轮居民投票已定：%(projects)d个项目，预算%(budget)s，名册%(roll)d户，"
+        "从%(opens)s投到%(closes)s。"
+    ),
+    N_("%(round)s开始投票：名册%(roll)d户，到%(closes)s截止。"),
+    N_("%(round)s到截止时有%(voted)d户投票，不到名册%(roll)d户的规定比例，延长一次，到%(closes)s截止。"),
+    N_("%(round)s投票截止：名册%(roll)d户，%(voted)d户投票。选票和名册登记的指纹已在开启之前公布。"),
+    N_(
+        "%(round)s延长后有%(voted)d户投票，仍不到名册%(roll)d户的规定比例：选票不开启，由居民议事会逐项表决。"
+    ),
+    N_("%(round)s选票核对完毕：名册登记%(marks)d户，选票%(ballots)d张。"),
+    N_(
+        "%(round)s选票核对完毕：名册登记%(marks)d户，选票%(ballots)d张；有差异，已书面说明，计票后再证明能不能改变结果。"
+    ),
+    N_(
+        "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d户，投票编号%(round)s。"
+        "对结果有异议的，可以在公示期内提出。"
+    ),
+)
+IN_HOUSEHOLDS = {text.replace("户", "人"): text for text in _HOUSEHOLD_MESSAGES}
+"""Message id that counts residents → the one that counts households."""

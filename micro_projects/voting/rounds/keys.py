@@ -9,8 +9,8 @@ from nacl.public import PrivateKey
 
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
-from micro_projects.voting.keepers.models import KeySplit
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees.models import KeySplit
 
 
 def path(code: str, what: str = "key") -> Path:

@@ -5,15 +5,15 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.voting.codes import models as code_models  # noqa: F401
-from micro_projects.voting.groups import models as group_models  # noqa: F401
+from micro_projects.voting.exclusive_groups import models as exclusive_group_models  # noqa: F401
 from micro_projects.voting.paper import models as paper_models  # noqa: F401
-from micro_projects.voting.reconciliation import models as reconcile_models  # noqa: F401
+from micro_projects.voting.reconciliation import models as reconciliation_models  # noqa: F401
 from micro_projects.voting.rounds.rules import MACHINE
 
 
@@ -355,5 +355,5 @@ add_check_trigger(
 )
 
 # The package's models that are defined in other files.
-from micro_projects.voting.keepers.models import KeyShare, KeySplit  # noqa: E402, F401
 from micro_projects.voting.samples.models import MarkAsked, MarkSample  # noqa: E402, F401
+from micro_projects.voting.trustees.models import KeyShare, KeySplit  # noqa: E402, F401

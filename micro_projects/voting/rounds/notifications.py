@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.people import queries as people
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import LACKS
 from micro_projects.proposals.proposal.models import Proposal
@@ -56,7 +56,7 @@ BOX = N_("%(round)s延长到%(closes)s截止：票箱不要打开，纸质选票
 def leave_box_shut(round_: Round, now: datetime) -> None:
     """Tell the workers not to open the ballot box, when a round with paper ballots is extended."""
     if round_.on_paper:
-        workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+        workers = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker",))}
         send_notification(
             workers,
             build_message(BOX, round=round_.code, closes=round_.closes_at),
@@ -67,7 +67,7 @@ def leave_box_shut(round_: Round, now: datetime) -> None:
 
 def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
     """Ask the workers to correct the roll by `until`, after a round was voided because of it."""
-    workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+    workers = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker",))}
     url = f"/c/{queries.place_of(round_).code}/roll"
     send_notification(workers, build_message(ROLL, round=round_.code, until=until), url, now)
 

@@ -8,7 +8,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
 from micro_projects.community.places.calendar_rules import Calendar
-from micro_projects.cycles import pack_rules
+from micro_projects.cycles.ruleset import validation
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -55,9 +55,9 @@ RUNNING = ("frozen", "open", "closed", "entering", "reconciled", "counted")
 """The states of a round that is neither adopted nor void."""
 COUNTED = ("counted", "adopted")
 
-CHANNELS = pack_rules.CHANNELS
-FORMS = pack_rules.FORMS
-RULES = pack_rules.RULES
+CHANNELS = validation.CHANNELS
+FORMS = validation.FORMS
+RULES = validation.RULES
 """Display labels of the counting rules."""
 
 ANNOUNCED = timedelta(days=3)

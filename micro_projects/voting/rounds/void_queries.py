@@ -9,7 +9,7 @@ from sqlalchemy import (
     select,
 )
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.rounds.models import (

@@ -9,17 +9,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import independence
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log import lots
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.log import random_draws
+from micro_projects.disclosure.log.draw_population import Population
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds import households, queries
 from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.models import Round
@@ -74,8 +74,8 @@ def draw(
     )
     population = sample_queries.fingerprints(round_.id) if ahead is None else ahead
     require(1 <= size <= len(population), rules.WRONG_SIZE, most=len(population))
-    due = number_due(now, places.calendar().zone)
-    random_draw = lots.prepare(
+    due = number_due(now, place_queries.calendar().zone)
+    random_draw = random_draws.prepare(
         by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=population
     )
     sample = MarkSample(
@@ -90,7 +90,7 @@ def draw(
     )
     db.session.add(sample)
     db.session.flush()
-    journal.write_audit_entry(by, "sample.draw", round_.ref, now, size=size, lot=random_draw.code)
+    audit_trail.write_audit_entry(by, "sample.draw", round_.ref, now, size=size, lot=random_draw.code)
     return sample
 
 
@@ -144,7 +144,7 @@ def _record_answer(
     require(sampled_voter.answer in (None, "unreached"), rules.ANSWERED)
     sampled_voter.answer, sampled_voter.answered_at, sampled_voter.by_id = reply, now, by.id
     # The audit trail records that someone answered, not the answer.
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "sample.answer", round_.ref, now, sample=sample.number, rank=sampled_voter.rank
     )
 
@@ -163,13 +163,13 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     require(unasked == 0, rules.NOT_ALL_ASKED, left=unasked)
     figures = {name: sum(row.answer == code for row in rows) for code, name in _FACT_BY_ANSWER.items()}
     sample.reported_at = now
-    journal.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
+    audit_trail.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
     report_msgid, denial_msgid = (
         (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
     )
     if figures["denied"]:
         message = denial_msgid % {"round": round_.code, "number": number, "denied": figures["denied"]}
-        voting_hooks.vote_denied.emit(round_.subject, message, by, now)
+        voting_hookspecs.vote_denied.emit(round_.subject, message, by, now)
     random_draw = db.session.get_one(RandomDraw, sample.lot_id)
     disclose_step(
         round_,

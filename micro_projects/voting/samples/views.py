@@ -16,7 +16,7 @@ from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.samples import actions as sample_actions
+from micro_projects.voting.samples import actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web.access import allow, may
@@ -81,10 +81,10 @@ def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = N
 def draw(code: str) -> Any:
     """Start an audit sample. Its population is published now, and its order once the public number is known."""
     round_, form, by = queries.round_or_404(code), SampleForm(), get_actor()
-    marks = sample_actions.marks(round_)
+    marks = actions.marks(round_)
     return handle_form(
         form,
-        lambda at: sample_actions.draw(by, round_, form.size.data, at, marks),
+        lambda at: actions.draw(by, round_, form.size.data, at, marks),
         lambda refused: _render_samples(round_, form, refused),
         url_for("voting.samples", code=code),
         within=publish,
@@ -101,7 +101,7 @@ def sample(code: str, number: int) -> Any:
 def _render_sampled_voters(round_: Round, number: int, refused: Refused | None = None) -> Response:
     """Render the auditor's list of voters drawn for a sample, as an uncacheable response."""
     by = get_actor()
-    sample_ = sample_actions.for_auditor(by, round_, number)
+    sample_ = actions.for_auditor(by, round_, number)
     page = render_template(
         "voting/sample_drawn.html",
         round=round_,
@@ -124,7 +124,7 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
     round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
-        lambda at: sample_actions.record(by, round_, number, rank, answer, at),
+        lambda at: actions.record(by, round_, number, rank, answer, at),
         lambda refused: _render_sampled_voters(round_, number, refused),
         url_for("voting.sample", code=code, number=number) + f"#n{rank}",
     )
@@ -137,7 +137,7 @@ def report(code: str, number: int) -> Any:
     round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
-        lambda at: sample_actions.report(by, round_, number, at),
+        lambda at: actions.report(by, round_, number, at),
         lambda refused: _render_sampled_voters(round_, number, refused),
         url_for("voting.samples", code=code),
         within=publish,
@@ -180,7 +180,7 @@ def answer(code: str) -> Any:
     round_, form, by = queries.round_or_404(code), AnswerForm(), get_actor()
     return handle_form(
         form,
-        lambda at: sample_actions.answer(by, round_, form.answer.data, at),
+        lambda at: actions.answer(by, round_, form.answer.data, at),
         lambda refused: _render_question(round_, form, refused),
         url_for("voting.asked", code=code),
     )

@@ -1,4 +1,4 @@
 """Simulation: compare what each counting rule would have funded from a past round or an uploaded file.
 
-Start with `running.py`; the comparison itself is in `counting.comparing`.
+Start with `runner.py`; the comparison itself is in `counting.comparing`.
 """

@@ -10,11 +10,11 @@ from flask_babel import gettext as _
 
 from micro_projects.kernel.money import Money
 from micro_projects.voting.counting.comparing import Outcome
+from micro_projects.voting.counting.messages.comparing import describe_difference, headline, rule_name
+from micro_projects.voting.counting.messages.formatter import Formatter
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.words.comparing import describe_difference, headline, rule_name
-from micro_projects.voting.counting.words.voice import Formatter
 from micro_projects.voting.rounds.pages import amounts
-from micro_projects.voting.simulation.running import Source
+from micro_projects.voting.simulation.runner import Source
 
 ELSEWHERE = ""
 """The grid key for projects whose location names no grid."""

@@ -6,8 +6,8 @@ from typing import Any
 
 from flask import Response, render_template
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.batch import Slug
@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages
 from micro_projects.voting.simulation import pages as simulation_pages
-from micro_projects.voting.simulation import running as simulation
+from micro_projects.voting.simulation import runner
 from micro_projects.voting.simulation.forms import SimulationForm
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
@@ -30,9 +30,9 @@ from micro_projects.web.transactions import begin_write
 @allow("round.simulate")
 def simulation_page(place: str, year: Slug) -> Any:
     """Show the form for choosing a round or file to simulate."""
-    cycle = cycles.cycle(place, year)
+    cycle = cycle_queries.cycle(place, year)
     try:
-        simulation.require_may_simulate(get_actor(), cycle.place_id, cycle.path)
+        runner.require_may_simulate(get_actor(), cycle.place_id, cycle.path)
     except Refused as refused:
         return _render_simulation(place, cycle, None, None, refused), refused.refusal.status
     return _render_simulation(place, cycle, SimulationForm(formdata=None), None, None)
@@ -42,8 +42,8 @@ def simulation_page(place: str, year: Slug) -> Any:
 @allow("round.simulate")
 def simulate(place: str, year: Slug) -> Any:
     """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
-    cycle, form, by = cycles.cycle(place, year), SimulationForm(), get_actor()
-    simulation.require_may_simulate(by, cycle.place_id, cycle.path)
+    cycle, form, by = cycle_queries.cycle(place, year), SimulationForm(), get_actor()
+    runner.require_may_simulate(by, cycle.place_id, cycle.path)
     if not form.validate():
         return _render_simulation(place, cycle, form, None, None), 422
     try:
@@ -51,7 +51,7 @@ def simulate(place: str, year: Slug) -> Any:
     except Refused as refused:
         return _render_simulation(place, cycle, form, None, refused), refused.refusal.status
     with begin_write() as at:
-        simulation.record_simulation(by, cycle, source, at)
+        runner.record_simulation(by, cycle, source, at)
     return _render_simulation(place, cycle, form, comparison, None)
 
 
@@ -59,7 +59,7 @@ def simulate(place: str, year: Slug) -> Any:
 @allow("round.simulate")
 def simulation_sample(place: str, year: Slug) -> Response:
     """Download a sample Pabulib file."""
-    response = Response(simulation.SAMPLE, mimetype="text/plain")
+    response = Response(runner.SAMPLE, mimetype="text/plain")
     save_as(response, "round.pb")
     return response
 
@@ -71,14 +71,14 @@ def _run_simulation(cycle: Cycle, form: SimulationForm) -> tuple[simulation_page
     upload = form.file.data
     with concurrency_limit.acquire_slot():
         if upload and upload.filename:
-            data = upload.stream.read(simulation.LARGEST + 1)
-            require(len(data) <= simulation.LARGEST, simulation.TOO_BIG)
-            source, source_name = simulation.of_file(data, cycle), "file"
+            data = upload.stream.read(runner.LARGEST + 1)
+            require(len(data) <= runner.LARGEST, runner.TOO_BIG)
+            source, source_name = runner.of_file(data, cycle), "file"
         else:
             source_name = form.round.data or ""
-            source = simulation.of_round(cycle.place_id, source_name, cycle)
-        simulation.require_bounded(source.data)
-        outcomes = simulation.simulate(source, form.least(), form.budget.data)
+            source = runner.of_round(cycle.place_id, source_name, cycle)
+        runner.require_bounded(source.data)
+        outcomes = runner.simulate(source, form.least(), form.budget.data)
         return simulation_pages.build_comparison_page(source, outcomes), source_name
 
 
@@ -90,9 +90,9 @@ def _render_simulation(
     refused: Refused | None,
 ) -> Any:
     """Render the page for comparing counting rules on a chosen round, with the results if there are any."""
-    place = places.place(code)
+    place = place_queries.place(code)
     if form is not None:
-        rounds = simulation.choices(cycle.place_id)
+        rounds = runner.choices(cycle.place_id)
         form.round.choices = [(round_.code, f"{round_.code} {pages.title_of(round_)}") for round_ in rounds]
     return render_template(
         "voting/simulation.html",

@@ -1,7 +1,7 @@
 """Draws every part of the design system, in every state, into a folder of plain pages.
 
 For looking at (`.venv/bin/python -m tests.browser.gallery.gallery FOLDER`) and for test_gallery.py. It needs no
-application: the frame's context (front/frame.py) is imitated here, in Chinese or with frame.po.
+application: the frame's context (portal/base_context.py) is imitated here, in Chinese or with frame.po.
 """
 
 from __future__ import annotations

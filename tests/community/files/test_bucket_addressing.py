@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from werkzeug import Request, Response
 
-from micro_projects.community.files.stores import Bucket
+from micro_projects.community.files.storage_backends import Bucket
 from support.providers import serve
 
 TOKEN = "a" * 24

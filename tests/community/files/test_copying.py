@@ -7,15 +7,15 @@ from pathlib import Path
 import pytest
 from flask import send_file
 
-from micro_projects.community.files import copying, storage, stores
+from micro_projects.community.files import storage, storage_backends, storage_copy
 
 PHOTO = {"480": b"small", "1920": b"large"}
 
 
 @pytest.fixture
-def folders(tmp_path: Path) -> tuple[stores.Folder, stores.Folder]:
+def folders(tmp_path: Path) -> tuple[storage_backends.Folder, storage_backends.Folder]:
     """From where, and to where."""
-    return stores.Folder(tmp_path / "source"), stores.Folder(tmp_path / "target")
+    return storage_backends.Folder(tmp_path / "source"), storage_backends.Folder(tmp_path / "target")
 
 
 def test_interrupted_copy_is_retried(folders) -> None:
@@ -24,14 +24,14 @@ def test_interrupted_copy_is_retried(folders) -> None:
     half = target.place(token).with_name(f".{token}")
     half.mkdir(parents=True)
     (half / "480").write_bytes(b"sm")
-    assert copying.copy(source, target) == (1, 2, 10)
+    assert storage_copy.copy(source, target) == (1, 2, 10)
 
 
 def test_partial_file_does_not_replace_complete_file(folders) -> None:
     (source, target), token = folders, storage.new_token()
     source.write(token, {"480": PHOTO["480"]})
     target.write(token, PHOTO)
-    copying.copy(source, target)
+    storage_copy.copy(source, target)
     assert target.parts(token) == sorted(PHOTO)
 
 
@@ -39,7 +39,7 @@ def test_relative_storage_path_is_same_for_writing_and_serving(
     inside, settings, tmp_path, monkeypatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    store, token = stores.open_store("files", settings), storage.new_token()
+    store, token = storage_backends.open_store("files", settings), storage.new_token()
     store.write(token, PHOTO)
     with inside.test_request_context(), send_file(store.sendable(token, "480")) as sent:
         assert sent.content_length == len(PHOTO["480"])

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from PIL import Image
 
 from micro_projects.cli.main import register_commands
-from micro_projects.community.files import actions, preparing, rules, storage
+from micro_projects.community.files import actions, rules, storage, uploads
 from micro_projects.web.transactions import begin_write
 from support import ballot
 
@@ -22,7 +22,7 @@ def photo(founded, shade: int) -> str:
     body, place = io.BytesIO(), founded.place()
     Image.new("RGB", (64, 48), (shade, 0, 0)).save(body, "JPEG")
     body.seek(0)
-    prepared = preparing.prepare(body)
+    prepared = uploads.prepare(body)
     with begin_write() as now:
         return actions.attach_file(
             founded.actor("worker1", now), prepared, None, place.id, place.path, "路灯", now

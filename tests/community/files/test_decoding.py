@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 from PIL import Image
 
-from makers.pictures import picture
-from micro_projects.community.files import decoding
-from micro_projects.community.files.preparing import prepare
+from builders.pictures import picture
+from micro_projects.community.files import decoder_sandbox
+from micro_projects.community.files.uploads import prepare
 from micro_projects.compat.legacy import community
 from micro_projects.kernel.refusal import Refused
 
@@ -34,15 +34,15 @@ def replace_decoder(tmp_path, monkeypatch):
             f"import json, os, runpy, sys\ndecoder = runpy.run_path({str(original)!r})\n"
             f"job = json.loads(sys.argv[1])\n{code}"
         )
-        monkeypatch.setattr(decoding, "DECODER", script)
+        monkeypatch.setattr(decoder_sandbox, "DECODER", script)
 
-    original = decoding.DECODER
+    original = decoder_sandbox.DECODER
     return write
 
 
 def refusal_of(body):
     with pytest.raises(Refused) as caught:
-        decoding.decode_photo(body)
+        decoder_sandbox.decode_photo(body)
     return caught.value.refusal.code
 
 
@@ -63,7 +63,7 @@ def test_the_decoder_inherits_no_setting_descriptor_or_application(replace_decod
     )
     with (tmp_path / "key").open("w") as key:
         os.set_inheritable(key.fileno(), True)
-        seen = decoding.read_exif(HEIC)
+        seen = decoder_sandbox.read_exif(HEIC)
     assert set(seen["names"]) <= {"PYTHONPATH", "PYTHONHOME", "LD_LIBRARY_PATH", "LC_CTYPE"}
     assert (seen["files"], seen["loaded"]) == ([], [])
 
@@ -82,7 +82,7 @@ def test_while_decoding_no_file_or_socket_can_be_opened(replace_decoder, tmp_pat
         "    return {'exif': {'denied': False}}, []\n"
         "decoder['main'].__globals__['decode_image'] = attempt\ndecoder['main']()"
     )
-    assert decoding.read_exif(picture()) == {"denied": True}
+    assert decoder_sandbox.read_exif(picture()) == {"denied": True}
     assert key.read_text() == "secret"
 
 
@@ -97,28 +97,28 @@ def test_with_landlock_no_file_can_be_deleted(replace_decoder, tmp_path):
         "decoder['confine_process'](job['cpu_seconds'], job['memory_bytes'])\n"
         f"try: os.unlink({str(key)!r})\nexcept PermissionError: print(json.dumps({{'exif': {{'denied': True}}}}))"
     )
-    assert decoding.read_exif(picture()) == {"denied": True}
+    assert decoder_sandbox.read_exif(picture()) == {"denied": True}
     assert key.exists()
 
 
 @linux_only
 def test_an_image_that_needs_too_much_memory_is_refused(monkeypatch, caplog):
-    monkeypatch.setattr(decoding, "MEMORY_BYTES", 80 * 1024**2)
-    assert decoding.decode_photo(picture(size=(30, 20))).width == 30
+    monkeypatch.setattr(decoder_sandbox, "MEMORY_BYTES", 80 * 1024**2)
+    assert decoder_sandbox.decode_photo(picture(size=(30, 20))).width == 30
     assert refusal_of(picture("PNG", (5000, 5000), mode="1")) == "decoder_failed"
     assert "MemoryError" in caplog.text
 
 
 def test_a_decoder_that_hangs_is_stopped(replace_decoder, monkeypatch, caplog):
     replace_decoder("import signal; signal.pause()")
-    monkeypatch.setattr(decoding, "TIMEOUT_SECONDS", 0.01)
+    monkeypatch.setattr(decoder_sandbox, "TIMEOUT_SECONDS", 0.01)
     assert refusal_of(picture(size=(8, 8))) == "decoder_failed"
     assert "no answer within" in caplog.text
 
 
 def test_a_decoder_that_answers_without_end_is_stopped(replace_decoder, monkeypatch, caplog):
     replace_decoder("while True: print('x' * 1000)")
-    monkeypatch.setattr(decoding, "MAX_ANSWER_BYTES", 100_000)
+    monkeypatch.setattr(decoder_sandbox, "MAX_ANSWER_BYTES", 100_000)
     assert refusal_of(picture(size=(8, 8))) == "decoder_failed"
     assert "too long" in caplog.text
 

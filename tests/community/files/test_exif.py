@@ -6,7 +6,7 @@ import pytest
 from PIL import Image
 from PIL.TiffImagePlugin import IFDRational
 
-from makers.pictures import picture
+from builders.pictures import picture
 from micro_projects.compat.legacy import community
 
 

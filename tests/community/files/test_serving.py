@@ -7,10 +7,10 @@ from io import BytesIO
 
 import pytest
 
-from makers.pictures import PDF, picture
+from builders.pictures import PDF, picture
 from micro_projects.community.files import actions, queries, storage
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.community.files.preparing import prepare
+from micro_projects.community.files.uploads import prepare
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.forms import Form

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from makers.visits import Visits
+from builders.visitors import Visits
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 

@@ -59,30 +59,29 @@ def test_appointment_does_not_duplicate_person(known):
 
 
 def test_duplicate_person_is_reported_and_merged(inside, founded, clock):
-    from micro_projects.community.people import checks, queries
-    from micro_projects.community.people import joining_actions as joining
+    from micro_projects.community.people import integrity, merge_actions, queries
     from micro_projects.kernel.refusal import Refused
 
-    assert list(checks.one_person_each()) == []
+    assert list(integrity.one_person_each()) == []
     with begin_write() as at:
         official = actions.add_person(CLOCK_ACTOR, "何一", at, in_full=True, phone="13800000051")
         actions.add_role_holding(CLOCK_ACTOR, founded.community, official.id, "worker", at.date(), None, at)
         listed = actions.add_person(CLOCK_ACTOR, "何一", at, national_id="NEW0000001", phone="13800000051")
         actions.enrol(founded.community, None, listed.id, "9-901", at)
         cousin = actions.add_person(CLOCK_ACTOR, "何二", at, national_id="NEW0000002", phone="13800000051")
-    (finding,) = checks.one_person_each()
+    (finding,) = integrity.one_person_each()
     assert official.token in str(finding)
     assert listed.token in str(finding)
     assert cousin.token not in str(finding)
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as at:
-        joining.join(CLOCK_ACTOR, listed, official, at)
+        merge_actions.join(CLOCK_ACTOR, listed, official, at)
     with begin_write() as at:
-        joining.join(CLOCK_ACTOR, official, listed, at)
-    assert list(checks.one_person_each()) == []
+        merge_actions.join(CLOCK_ACTOR, official, listed, at)
+    assert list(integrity.one_person_each()) == []
     assert queries.person_with("national_id", "NEW0000001") == official.id
     assert queries.entry_of(listed.id) is None
     assert queries.entry_of(official.id).household == "9-901"
-    assert list(checks.check_transition_roles()) == []
+    assert list(integrity.check_transition_roles()) == []
 
 
 @pytest.mark.parametrize("code", ["-Ex0a9Qk2mT_c7Zb", "-hx0a9Qk2mT-c7Zb", "--x0a9Qk2mT_c7Zb"])
@@ -90,14 +89,14 @@ def test_doctors_merge_command_works_for_triple_registration(inside, code):
     from click.testing import CliRunner
 
     from micro_projects.cli.main import cli
-    from micro_projects.community.people import checks, commands
+    from micro_projects.community.people import commands, integrity
 
     with begin_write() as at:
         for number in range(3):
             actions.add_person(CLOCK_ACTOR, "何一", at, phone="13800000051").token = f"{code[:-1]}{number}"
-    (finding,) = checks.one_person_each()
+    (finding,) = integrity.one_person_each()
     for command in finding.what.split(": ")[1].split("; "):
         args = command.removeprefix("micro-projects people ").split()
         answer = CliRunner().invoke(commands.people, args, **cli.context_settings)
         assert (answer.exit_code, answer.output) == (0, f"{args[2]} is {args[1]} now\n")
-    assert list(checks.one_person_each()) == []
+    assert list(integrity.one_person_each()) == []

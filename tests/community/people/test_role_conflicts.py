@@ -7,11 +7,11 @@ import pytest
 from click.testing import CliRunner
 from openpyxl import Workbook
 
-from makers import counter
+from builders import counter
 from micro_projects.community.people import commands
 from micro_projects.community.people.role_conflict_queries import list_conflicts
 from micro_projects.community.people.role_conflicts import Assignment, find_conflicts
-from micro_projects.founding.commands import found_command
+from micro_projects.onboarding.commands import found_command
 
 pytestmark = pytest.mark.founded
 TITLE = "一人兼任不相容的角色"

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import insert
 
-from makers import counter
+from builders import counter
 from micro_projects.community.people import queries
 from micro_projects.community.people.rules import UNNAMED
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.log import standing
+from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
@@ -174,7 +174,7 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
 
 
 def test_every_area_is_selectable_among_thousands_of_grids(client, inside, founded):
-    above = places.place("FT-LH")
+    above = place_queries.place("FT-LH")
     grids = [
         {
             "parent_id": above.id,
@@ -189,7 +189,7 @@ def test_every_area_is_selectable_among_thousands_of_grids(client, inside, found
     ]
     with begin_write():
         db.session.execute(insert(Place), grids)
-    assert {"FT-XM", "G2099"} <= {place.code for place in places.below([""])}
+    assert {"FT-XM", "G2099"} <= {place.code for place in place_queries.below([""])}
     sign_in(client, "admin")
     listed = client.get("/people").text
     assert 'href="/people/FT-XM"' in listed
@@ -216,7 +216,7 @@ def test_role_determines_whether_name_is_public(visits, role, typed):
 
 
 def test_both_lists_of_unnamed_roles_agree():
-    assert set(standing.UNNAMED) == UNNAMED
+    assert set(event_listeners.UNNAMED) == UNNAMED
 
 
 def test_last_administrator_role_cannot_end_before_successor_starts(visits, founded, clock):

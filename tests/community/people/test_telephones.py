@@ -7,11 +7,11 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from makers import counter
-from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
+from builders import counter
+from builders.counter import NAME, NEW_PHONE, NUMBER, PHONE
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import PersonSecret
-from micro_projects.community.people.roll import clues
+from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
@@ -77,7 +77,9 @@ def test_nothing_is_left_of_a_deleted_telephone(visits, founded, person, what):
     counter.refresh_session()
     kinds = db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == person))
     assert set(kinds) == {"name", "national_id"}
-    led = clues.find_entries_by_key(founded.community, ["phone:1390013", "tail:9000", f"name:{NAME}"], 10)
+    led = blind_index.find_entries_by_key(
+        founded.community, ["phone:1390013", "tail:9000", f"name:{NAME}"], 10
+    )
     assert [clue for clue, entries in led.items() if entries] == [f"name:{NAME}"]
 
 

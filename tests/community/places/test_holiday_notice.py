@@ -10,7 +10,7 @@ import pytest
 from micro_projects.community.places import holiday_notice
 from micro_projects.community.places.calendar_source import rows
 from micro_projects.kernel.refusal import Refused
-from support.first_day import NOTICE
+from support.setup_workbooks import NOTICE
 
 
 def test_a_years_notice_gives_the_same_days_as_the_announced_table() -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.community.places import naming
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import name_matching
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.refusal import Refused
 
 KNOWN = {
@@ -32,13 +32,13 @@ KNOWN = {
     ],
 )
 def test_area_is_matched_by_informal_name(typed: str, codes: list[str]) -> None:
-    assert [KNOWN[key] for key in naming.match_areas(typed, KNOWN)] == codes
+    assert [KNOWN[key] for key in name_matching.match_areas(typed, KNOWN)] == codes
 
 
 @pytest.mark.founded
 def test_a_community_is_found_by_name_and_by_code(inside: object) -> None:
-    assert places.named("莲花社区").code == places.named("ft-lh").code == "FT-LH"
+    assert place_queries.named("莲花社区").code == place_queries.named("ft-lh").code == "FT-LH"
     for typed in ("青禾区", "桃源"):
         with pytest.raises(Refused, match="no_place"):
-            places.named(typed)
-    assert places.named("青禾区", "").code == "QH"
+            place_queries.named(typed)
+    assert place_queries.named("青禾区", "").code == "QH"

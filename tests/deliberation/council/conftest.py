@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.council import Council, FakeAgendaSource
-from micro_projects.community.journal import actions as journal
+from builders.council import Council, FakeAgendaSource
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.transactions import begin_write
-from support.kept import cached_state
+from support.state_cache import cached_state
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -36,4 +36,4 @@ def waiting(council: Council, monkeypatch: pytest.MonkeyPatch) -> FakeAgendaSour
 def _subject(founded: Founded) -> int:
     place = founded.place()
     with begin_write():
-        return journal.new_subject("proposal", "X-1", place.id, place.path).id
+        return audit_trail.new_subject("proposal", "X-1", place.id, place.path).id

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.council import Council, FakeAgendaSource
+from builders.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.sessions import queries

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from micro_projects.deliberation.council.requirements import rules as requirement_rules
+from micro_projects.deliberation.council.petitions import rules as petition_rules
 from micro_projects.deliberation.council.sessions import rules
 
 TWO_THIRDS = rules.share(6667)
@@ -74,7 +74,7 @@ def test_third_session_rule_applies_after_two_without_quorum(newest_first: list[
     ("signed", "members", "enough"), [(4, 21, False), (5, 21, True), (4, 20, True), (0, 0, False)]
 )
 def test_petition_needs_one_fifth_of_members(signed: int, members: int, enough: bool) -> None:
-    assert (signed >= requirement_rules.needed("members", members, 0)) is enough
+    assert (signed >= petition_rules.needed("members", members, 0)) is enough
 
 
 def test_check_in_opens_two_hours_before_session() -> None:

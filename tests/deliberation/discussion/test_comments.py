@@ -9,14 +9,14 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers.proposals import OTHER, Story
-from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct import review_queries as reviews
+from builders.proposals import OTHER, Story
 from micro_projects.deliberation.discussion.comments import actions, queries, rules
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
+from micro_projects.deliberation.moderation import review_actions
+from micro_projects.deliberation.moderation import review_queries as moderation_review_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
@@ -55,7 +55,7 @@ def test_comment_needs_resident_deliberating_proposal_and_valid_input(story: Sto
     draft = story.draft(who="resident02")
     refused("not_deliberating", lambda now: actions.comment(story.as_("resident05"), draft, "for", "好", now))
     story.pass_until(early, "deliberating")
-    proposal = proposals.by_id(early.id)
+    proposal = proposal_queries.by_id(early.id)
     refused("not_on_roll", lambda now: actions.comment(story.as_("neighbour01"), proposal, "", "好", now))
     refused("not_listed", lambda now: actions.comment(story.as_("worker1"), proposal, "", "好", now))
     resident = story.as_("resident05")
@@ -68,7 +68,7 @@ def test_comment_needs_resident_deliberating_proposal_and_valid_input(story: Sto
 def test_replies_are_of_one_level_and_of_the_same_proposal(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()
-    other = proposals.by_id(other.id)
+    other = proposal_queries.by_id(other.id)
     first = post_comment(story, proposal)
     resident = story.as_("resident06")
     with begin_write() as now:
@@ -212,7 +212,7 @@ def test_commenting_works_over_http(story: Story, client: Client) -> None:
 
 def test_assisted_comment_counts_toward_residents_rate_limit(story: Story, client: Client) -> None:
     proposal = story.deliberating()
-    entry = proposals.entry_of(story.as_("resident05").id, proposal.place_id)
+    entry = proposal_queries.entry_of(story.as_("resident05").id, proposal.place_id)
     assert entry is not None
     worker = story.as_("worker1")
     for n in range(story.cycle.pack.said_per_hour):
@@ -253,7 +253,7 @@ def test_comment_page_query_count_is_constant(story: Story, client: Client) -> N
             db.session.add(row)
             db.session.flush()
             actions._store_text_edition(row, 1, f"第{n}条", False, now)
-            actions.conduct_actions.register_contribution(
+            actions.moderation_actions.register_contribution(
                 "comment", row.id, author.id, proposal.place_id, now
             )
     with record_statements() as asked:
@@ -275,11 +275,11 @@ def test_notice_counts_hidden_comments_without_showing_them(story: Story) -> Non
     proposal = story.deliberating()
     gone = post_comment(story, proposal, "他家电话82000000", "against")
     post_comment(story, proposal, "我赞成", "for", "resident06")
-    contribution = reviews.get_contribution(token_of(gone))[0]
+    contribution = moderation_review_queries.get_contribution(token_of(gone))[0]
     with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), contribution, "personal", "有电话号码", now)
     with begin_write() as now:
-        review = reviews.by_id(report.review_id)
+        review = moderation_review_queries.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
     assert queries.arguments([proposal.id])[proposal.id] == {"for": 1, "hidden": 1}
     assert queries.list_latest_visible([proposal.id], 20)[proposal.id] == [("for", "我赞成")]

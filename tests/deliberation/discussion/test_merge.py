@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.objecting import Objecting, latest_notice
-from makers.proposals import OTHER, TEXT, Story
+from builders.objections import Objecting, latest_notice
+from builders.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion import queries, rules
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.deliberation.discussion.models import Merge
-from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import checks
+from micro_projects.proposals import integrity
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick
@@ -39,15 +39,15 @@ def offered(story: Story) -> tuple[Proposal, Proposal, Merge]:
     with begin_write() as now:
         screening_actions.screen(story.as_("officer"), second, True, None, "形式要件齐备。", now)
     story.pass_until(first, "deliberating")
-    first, second = proposals.by_id(first.id), proposals.by_id(second.id)
+    first, second = proposal_queries.by_id(first.id), proposal_queries.by_id(second.id)
     with begin_write() as now:
-        offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
+        offer = amendment_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
     return first, second, offer
 
 
 def refusal(story: Story, offer: Merge, proposal: Proposal, agreed: bool, **more: str) -> str:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        text_actions.answer_merge(story.as_("resident02"), offer, proposal, agreed, now, **more)
+        amendment_actions.answer_merge(story.as_("resident02"), offer, proposal, agreed, now, **more)
     return caught.value.refusal.code
 
 
@@ -80,15 +80,15 @@ def test_supporters_carry_over_to_merged_proposal_once(story: Story) -> None:
     first, second, offer = offered(story)
     place = first.place_id
     first_supporters, second_supporters = (
-        set(proposals.seconding_entries(p.id, place)) for p in (first, second)
+        set(proposal_queries.seconding_entries(p.id, place)) for p in (first, second)
     )
     assert first_supporters & second_supporters
     assert first_supporters ^ second_supporters
     with begin_write() as now:
-        text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
-    assert set(proposals.seconding_entries(first.id, place)) == first_supporters | second_supporters
+        amendment_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
+    assert set(proposal_queries.seconding_entries(first.id, place)) == first_supporters | second_supporters
     assert first.seconds == len(first_supporters | second_supporters)
-    assert list(checks.seconds()) == []
+    assert list(integrity.seconds()) == []
 
 
 def test_merge_offer_expires_at_deadline(story: Story) -> None:
@@ -121,7 +121,7 @@ def test_withdrawing_proposal_ends_merge_offer(story: Story) -> None:
 def test_amending_proposal_ends_merge_offer(story: Story) -> None:
     first, _second, offer = offered(story)
     with begin_write() as now:
-        text_actions.amend(story.as_("resident01"), first, replace(TEXT, title="改了"), now)
+        amendment_actions.amend(story.as_("resident01"), first, replace(TEXT, title="改了"), now)
     tick(story.app)
     db.session.rollback()
     db.session.expire_all()
@@ -137,9 +137,9 @@ def test_held_proposal_cannot_merge_until_objection_ends(story: Story) -> None:
     assert refusal(story, offer, second, True) == "notice_running"
     story.pass_days(21)
     with begin_write() as now:
-        first = proposals.by_id(offer.survivor_id)
-        offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
-        text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
+        first = proposal_queries.by_id(offer.survivor_id)
+        offer = amendment_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
+        amendment_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     assert second.state == "merged"
 
 
@@ -147,9 +147,9 @@ def test_paper_objection_entered_after_merge_applies_to_merged_proposal(story: S
     first, second, offer = offered(story)
     story.pass_days(1)
     with begin_write() as now:
-        text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
+        amendment_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     visits = Objecting(story)
     at = visits.letter(latest_notice(second, "D1"), second.code)
     assert JOINT.title in visits.sees("", at)
     visits.decides(visits.takes_up(at))
-    assert proposals.rerun_pending(first.id)
+    assert proposal_queries.rerun_pending(first.id)

@@ -11,29 +11,29 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers import conditions
-from makers.proposals import OTHER, TEXT, Story
-from makers.visits import Visits
+from builders import conditions
+from builders.proposals import OTHER, TEXT, Story
+from builders.visitors import Visits
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.compat.legacy import deliberation
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.deliberation.discussion import desk_queries
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.deliberation.discussion import task_queries
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.rules import Item
-from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.pictures import picture
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
@@ -122,14 +122,14 @@ def test_each_opinion_kind_is_validated(story: Story) -> None:
     with begin_write() as now:
         give(officer, proposal, OpinionInput("feasibility", False, "地下有管线。"), now)
     assert deliberation.may_advance(proposal)  # the council weighs that
-    due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
+    due = cycle_hookspecs.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
     with begin_write() as now:
         conditions.give_opinions(officer, proposal, Money.yuan(17_000), now)
         conditions.give_legality_opinion(officer, proposal, now)
-    assert proposal_hooks.get_estimated_price(proposal.id) == Money.yuan(17_000)
-    assert proposal_hooks.get_legality_opinions([proposal.id])[proposal.id].who == "莲花社区法律顾问"
+    assert proposal_hookspecs.get_estimated_price(proposal.id) == Money.yuan(17_000)
+    assert proposal_hookspecs.get_legality_opinions([proposal.id])[proposal.id].who == "莲花社区法律顾问"
     assert codes("proposal.opinion") == [proposal.code] * 4
 
 
@@ -164,7 +164,7 @@ def test_author_and_their_household_cannot_give_opinion_on_proposal(story: Story
 
 
 def has_opinion_task(story: Story, who: str) -> bool:
-    return desk_queries.GIVE in [item.what for item in desk_queries.list_tasks(story.as_(who), story.now)]
+    return task_queries.GIVE in [item.what for item in task_queries.list_tasks(story.as_(who), story.now)]
 
 
 @pytest.mark.each_database
@@ -174,7 +174,9 @@ def test_merged_proposals_author_is_not_asked_for_opinion(story: Story) -> None:
     with begin_write() as now:
         part.merged_into_id = survivor.id
         transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=survivor.code)
-        give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
+        give_role(
+            story.as_("admin"), place_queries.place("FT"), part.author_id, "officer", now.date(), None, now
+        )
     assert (has_opinion_task(story, "resident02"), has_opinion_task(story, "officer")) == (False, True)
 
 
@@ -186,10 +188,10 @@ def test_new_version_needs_three_new_opinions(story: Story) -> None:
         conditions.give_legality_opinion(officer, proposal, now)
     assert opinion_queries.awaited() == []
     with begin_write() as now:
-        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
+        amendment_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert opinion_queries.blocked(proposal) == "no_opinion"
     assert [awaited.lacking for awaited in opinion_queries.awaited()] == [("opinion", "legality")]
-    assert proposal_hooks.get_estimated_price(proposal.id) is None
+    assert proposal_hookspecs.get_estimated_price(proposal.id) is None
 
 
 def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: Story) -> None:
@@ -201,10 +203,10 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
 
     refused("opinion_not_due", quote)
     story.pass_days(18)
-    proposal = proposals.by_id(proposal.id)
+    proposal = proposal_queries.by_id(proposal.id)
     assert story.now >= opinion_queries.get_deadline(proposal)
     assert codes("proposal.overdue") == [proposal.code] * 2  # feasibility and price; legality
-    assert desk_queries.QUOTE in [item.what for item in desk_queries.list_tasks(moderator, story.now)]
+    assert task_queries.QUOTE in [item.what for item in task_queries.list_tasks(moderator, story.now)]
     refused(
         "not_allowed",
         lambda now: opinion_actions.commission_quotation(
@@ -218,7 +220,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     with begin_write() as now:
         quote(now)
     assert deliberation.may_advance(proposal)
-    assert proposal_hooks.get_estimated_price(proposal.id) == Money.yuan(17_000)
+    assert proposal_hookspecs.get_estimated_price(proposal.id) == Money.yuan(17_000)
     refused("opinion_there", quote)
     story.pass_days(3)
     assert codes("proposal.overdue") == [proposal.code] * 2  # said once
@@ -228,11 +230,11 @@ def test_a_price_above_the_cap_may_not_advance(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.give_opinions(story.as_("officer"), proposal, Money(200_000_01), now)
-    assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now) == []
+    assert cycle_hookspecs.list_due_motions("proposal.advance", proposal.place_id, story.now) == []
     moderator = story.as_("moderator")
     refused(
         "price_over_cap",
-        lambda now: cycle_hooks.apply_motion_decision(
+        lambda now: cycle_hookspecs.apply_motion_decision(
             "proposal.advance", proposal.id, "carry", moderator, now
         ),
     )

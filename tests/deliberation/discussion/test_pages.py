@@ -7,10 +7,10 @@ from datetime import timedelta
 
 import pytest
 
-from makers.pressing import Person
-from makers.proposals import OTHER, TEXT, Story
+from builders.page_navigation import Person
+from builders.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.questions import queries as question_queries
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import record_statements
@@ -78,7 +78,7 @@ def test_discussion_flow_works_over_http(story: Story, client: Client) -> None:
     assert agreed.status_code == 303
     assert client.post(offered.location, data={"proposal": second.code, "agreed": "yes"}).status_code == 409
     assert first.code in client.get(f"/proposals/{second.code}").text
-    assert proposals.by_id(second.id).state == "merged"
+    assert proposal_queries.by_id(second.id).state == "merged"
 
 
 def test_staff_discussion_pages_work(story: Story, client: Client) -> None:

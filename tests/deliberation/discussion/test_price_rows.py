@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from makers.proposals import Story
+from builders.proposals import Story
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
 from micro_projects.kernel.money import Money

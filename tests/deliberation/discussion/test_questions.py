@@ -10,18 +10,18 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers.proposals import Story
-from micro_projects.community.letters.models import Notification
-from micro_projects.community.places import queries as places
-from micro_projects.deliberation.conduct import review_actions, review_queries
-from micro_projects.deliberation.conduct.models import Contribution
-from micro_projects.deliberation.discussion import desk_queries, notifications, page_queries
+from builders.proposals import Story
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.discussion import notifications, page_queries, task_queries
 from micro_projects.deliberation.discussion.questions import actions, queries, rules
 from micro_projects.deliberation.discussion.questions.models import Question
+from micro_projects.deliberation.moderation import review_actions, review_queries
+from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
@@ -72,8 +72,8 @@ def test_only_addressee_answers_question_and_only_once(story: Story) -> None:
     refused("unknown_choice", lambda now: actions.ask(story.as_("resident05"), proposal, "admin", "?", now))
     refused("not_on_roll", lambda now: actions.ask(story.as_("neighbour01"), proposal, "worker", "?", now))
     question = asked(story, proposal)
-    assert [item.what for item in desk_queries.list_tasks(story.as_("officer"), story.now)].count(
-        desk_queries.ANSWER
+    assert [item.what for item in task_queries.list_tasks(story.as_("officer"), story.now)].count(
+        task_queries.ANSWER
     ) == 1
     refused("not_asked", lambda now: actions.answer(story.as_("worker1"), question, proposal, "物业", now))
     refused("not_asked", lambda now: actions.answer(story.as_("resident01"), question, proposal, "我", now))
@@ -96,8 +96,8 @@ def test_question_to_author_can_be_answered_on_their_behalf(story: Story) -> Non
     question = asked(story, proposal, "author")
     author = story.as_("resident01")
     assert count_notifications(author.id, notifications.ASKED) == 1
-    assert desk_queries.ANSWER in [item.what for item in desk_queries.list_tasks(author, story.now)]
-    assert desk_queries.list_tasks(story.as_("resident06"), story.now) == []
+    assert task_queries.ANSWER in [item.what for item in task_queries.list_tasks(author, story.now)]
+    assert task_queries.list_tasks(story.as_("resident06"), story.now) == []
     refused("not_asked", lambda now: actions.answer(story.as_("officer"), question, proposal, "我", now))
     with begin_write() as now:  # a worker enters the author's answer at the counter
         actions.answer(story.as_("worker1"), question, proposal, "四张够坐。", now)
@@ -110,7 +110,7 @@ def test_unanswered_question_gets_reminder_then_one_overdue_disclosure(story: St
     proposal = story.deliberating()
     question = asked(story, proposal)
     officer = story.as_("officer").id
-    assert question.due_at == places.due_after(question.at, story.cycle.pack.answer_days)
+    assert question.due_at == place_queries.due_after(question.at, story.cycle.pack.answer_days)
     tick_at(story, question.due_at - timedelta(days=1, seconds=1))
     assert count_notifications(officer, notifications.ANSWER_SOON) == 0
     tick_at(story, question.due_at - timedelta(hours=23))
@@ -127,8 +127,8 @@ def test_unanswered_question_gets_reminder_then_one_overdue_disclosure(story: St
     assert facts["proposal"] == proposal.code
     assert "谁来管" not in (part.body or b"").decode()
     assert count_notifications(officer, notifications.ANSWER_LATE) == 1
-    assert desk_queries.ANSWER_LATE in [
-        i.what for i in desk_queries.list_tasks(story.as_("officer"), story.now)
+    assert task_queries.ANSWER_LATE in [
+        i.what for i in task_queries.list_tasks(story.as_("officer"), story.now)
     ]
     with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
@@ -147,7 +147,7 @@ def test_an_answered_question_is_never_called_late(story: Story) -> None:
 
 def test_assisted_question_is_exempt_from_rate_limit(story: Story) -> None:
     proposal = story.deliberating()
-    entry = proposals.entry_of(story.as_("resident05").id, proposal.place_id)
+    entry = proposal_queries.entry_of(story.as_("resident05").id, proposal.place_id)
     for _ in range(story.cycle.pack.said_per_hour):
         asked(story, proposal)
     refused("too_many_said", lambda now: actions.ask(story.as_("resident05"), proposal, "worker", "?", now))
@@ -212,11 +212,11 @@ def hidden_and_shown_again(story: Story, question: Question) -> None:
 def test_restored_question_gets_new_deadline(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     hidden_and_shown_again(story, asked(story, proposal))
-    due, officer = places.due_after(story.now, story.cycle.pack.answer_days), story.as_("officer")
+    due, officer = place_queries.due_after(story.now, story.cycle.pack.answer_days), story.as_("officer")
     assert overdue() == []
     assert page_queries.load_overview(proposal, story.now).said.answer_due == due
-    lines = desk_queries.list_tasks(officer, story.now)
-    assert [task.deadline for task in lines if task.what == desk_queries.ANSWER] == [due]
+    lines = task_queries.list_tasks(officer, story.now)
+    assert [task.deadline for task in lines if task.what == task_queries.ANSWER] == [due]
     page = client.get("/c/FT-LH/2026/questions").text
     assert (last_minute(due) in page, "天没有答复" in page) == (True, False)
     tick_at(story, due - timedelta(hours=1))

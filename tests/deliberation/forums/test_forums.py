@@ -13,23 +13,23 @@ from sqlalchemy import text
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.forums import (
     actions,
-    checks,
     draw_actions,
     draw_rules,
     feedback_actions,
-    part_actions,
+    integrity,
+    participation_actions,
     queries,
 )
-from micro_projects.deliberation.forums.desk import list_tasks
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.deliberation.forums.tasks import list_tasks
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log import random_draws
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.desks import find_task_lines
 from support.founded import PASSWORD
 from support.statements import record_statements
+from support.task_lists import find_task_lines
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -103,7 +103,7 @@ class ForumScenario:
 
     def kinds(self) -> list[str]:
         """What is in the log about it."""
-        return [e.kind for e in notices.entries_of(self.forum.ref)]
+        return [e.kind for e in log_queries.entries_of(self.forum.ref)]
 
 
 @pytest.fixture
@@ -137,18 +137,18 @@ def test_forum_call_validates_required_fields(hall: ForumScenario) -> None:
 def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
     hall.call()
     for login in ("resident01", "resident02"):
-        run_action(part_actions.sign_up, hall.as_(login), hall.forum, "")
+        run_action(participation_actions.sign_up, hall.as_(login), hall.forum, "")
     with refused("forum_already"):
-        run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+        run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     with refused("forum_full"):
-        run_action(part_actions.sign_up, hall.as_("resident03"), hall.forum, "")
+        run_action(participation_actions.sign_up, hall.as_("resident03"), hall.forum, "")
     with refused("not_on_roll"):
-        run_action(part_actions.sign_up, hall.as_("neighbour01"), hall.forum, "")
-    run_action(part_actions.reply, hall.as_("resident02"), hall.forum, "decline")
+        run_action(participation_actions.sign_up, hall.as_("neighbour01"), hall.forum, "")
+    run_action(participation_actions.reply, hall.as_("resident02"), hall.forum, "decline")
     entry = db.session.query(RollEntry).filter_by(person_id=hall.as_("resident03").id).one().code
     with refused("forum_not_mine"):
-        run_action(part_actions.sign_up, hall.as_("resident04"), hall.forum, "", entry_code=entry)
-    run_action(part_actions.sign_up, hall.as_("worker1"), hall.forum, "", entry_code=entry)
+        run_action(participation_actions.sign_up, hall.as_("resident04"), hall.forum, "", entry_code=entry)
+    run_action(participation_actions.sign_up, hall.as_("worker1"), hall.forum, "", entry_code=entry)
     with refused("forum_too_early"):
         run_action(actions.open_forum, hall.as_("worker1"), hall.forum)
     with refused("forum_not_open"):
@@ -157,9 +157,9 @@ def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
     with refused("forum_started"):
         run_action(actions.cancel, hall.as_("worker1"), hall.forum, "停电")
     row = queries.participants(hall.forum.id)[0].row
-    run_action(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
+    run_action(participation_actions.check_in, hall.as_("worker1"), hall.forum, row)
     with refused("forum_came_already"):
-        run_action(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
+        run_action(participation_actions.check_in, hall.as_("worker1"), hall.forum, row)
     with refused("forum_no_text"):
         run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "", "resident", "")
     run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "先清三号楼。", "resident", "")
@@ -185,14 +185,14 @@ def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
     assert hall.kinds() == ["forum.called", "forum.held", "forum.feedback"]
     with pytest.raises(Exception, match="forum_point_fixed"), begin_write():
         db.session.execute(text("UPDATE forum_point SET why = 'x' WHERE number = 1"))
-    assert not [f for check in checks.CHECKS for f in check()]
+    assert not [f for check in integrity.CHECKS for f in check()]
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_database_protects_forum_points_and_seats(hall: ForumScenario) -> None:
     hall.call(places=1)
-    run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     forum = hall.forum
     for statement, match in (
         ("UPDATE forum SET topic = 'x'", "forum_fixed"),
@@ -223,15 +223,15 @@ def test_database_protects_forum_points_and_seats(hall: ForumScenario) -> None:
 def test_worker_confirms_affected_residents_up_to_capacity(hall: ForumScenario) -> None:
     hall.call(chosen="affected", form="hearing", places=1)
     with refused("forum_empty_why"):
-        run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
-    first = run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
-    second = run_action(part_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
+        run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    first = run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
+    second = run_action(participation_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
     with refused("not_allowed"):
-        run_action(part_actions.confirm, hall.as_("resident03"), hall.forum, first, "take")
-    run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, first, "take")
+        run_action(participation_actions.confirm, hall.as_("resident03"), hall.forum, first, "take")
+    run_action(participation_actions.confirm, hall.as_("worker1"), hall.forum, first, "take")
     with refused("forum_full"):
-        run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "take")
-    run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "decline")
+        run_action(participation_actions.confirm, hall.as_("worker1"), hall.forum, second, "take")
+    run_action(participation_actions.confirm, hall.as_("worker1"), hall.forum, second, "decline")
     assert second.state == "out"
 
 
@@ -257,7 +257,7 @@ def test_late_feedback_is_disclosed_with_who_owes_it(hall: ForumScenario) -> Non
 
 def test_unopened_forum_expires(hall: ForumScenario) -> None:
     hall.call()
-    run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     hall.clock.forward(timedelta(days=7))
     tick(hall.app)
     assert hall.forum.state == "cancelled"
@@ -314,16 +314,16 @@ def test_participants_are_drawn_invited_and_replaced(hall: ForumScenario) -> Non
     assert min(list(cells.values()).count(c) for c in cells.values()) >= 5
     hall.clock.move_to(soon)
     for login in ("worker1", "moderator"):
-        run_action(lots.enter_number, hall.as_(login), draw, "52017")
+        run_action(random_draws.enter_number, hall.as_(login), draw, "52017")
     tick(hall.app)
     rows = queries.participants(hall.forum.id)
     assert len(rows) == 6
     assert {p.row.state for p in rows} == {"asked"}
-    assert not [f for check in checks.CHECKS for f in check()]
+    assert not [f for check in integrity.CHECKS for f in check()]
     by_person = {p.row.person_id: p.row.code for p in rows}
     asked = next(iter(by_person))
     entry = db.session.query(RollEntry).filter_by(person_id=asked).one().code
-    run_action(part_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
+    run_action(participation_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
     order = [code for code, _ in queries.list_draw_order(draw.id)]
     assert queries.list_drawn_codes(draw.id) == order
     limits = draw_rules.quotas(cells, ("age", "sex"), 6)
@@ -337,7 +337,7 @@ def test_participants_are_drawn_invited_and_replaced(hall: ForumScenario) -> Non
     assert hall.kinds().count("forum.replaced") == 7
     assert sum(p.row.state == "asked" for p in after) <= 6
     mine = next(p for p in after if p.row.state == "asked")
-    run_action(part_actions.reply, hall.as_("worker1"), hall.forum, "take", entry_code=mine.entry)
+    run_action(participation_actions.reply, hall.as_("worker1"), hall.forum, "take", entry_code=mine.entry)
     assert queries.of_person(hall.forum.id, mine.row.person_id or 0).state == "taking_part"  # type: ignore[union-attr]
 
 

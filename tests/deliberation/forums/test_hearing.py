@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers import conditions
-from makers.pressing import Person
-from makers.proposals import TEXT, Story
-from makers.visits import Visits
-from micro_projects.community.letters.models import Notification
-from micro_projects.community.letters.rules import DEADLINE
-from micro_projects.deliberation.discussion.texts import actions as text_actions
-from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
+from builders import conditions
+from builders.page_navigation import Person
+from builders.proposals import TEXT, Story
+from builders.visitors import Visits
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.inbox.rules import DEADLINE
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
+from micro_projects.deliberation.forums import actions, feedback_actions, participation_actions, queries
 from micro_projects.deliberation.forums.rules import VOICES
 from micro_projects.deliberation.viewpoints import actions as viewpoint_actions
 from micro_projects.extensions import db
@@ -25,9 +25,9 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
@@ -75,11 +75,11 @@ def reload_forum(code: str) -> Forum:
 
 def held(story: Story, code: str) -> None:
     """From sign-up to the end of the talk."""
-    run_action(part_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
+    run_action(participation_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
     story.clock.move_to(reload_forum(code).starts_at)
     run_action(actions.open_forum, story.as_("worker1"), reload_forum(code))
     run_action(
-        part_actions.check_in,
+        participation_actions.check_in,
         story.as_("worker1"),
         reload_forum(code),
         queries.participants(reload_forum(code).id)[0].row,
@@ -117,20 +117,20 @@ def test_high_risk_proposal_needs_answered_hearing_before_ballot(story: Story) -
     hearing = call_forum(story, proposal, "hearing")
     held(story, talk)
     answered(story, talk)
-    refused("hearing_needed", risk_actions.confirm_risk, officer, proposals.by_id(proposal.id))
+    refused("hearing_needed", risk_actions.confirm_risk, officer, proposal_queries.by_id(proposal.id))
     held(story, hearing)
     refused(
-        "hearing_needed", risk_actions.confirm_risk, officer, proposals.by_id(proposal.id)
+        "hearing_needed", risk_actions.confirm_risk, officer, proposal_queries.by_id(proposal.id)
     )  # no feedback yet
     answered(story, hearing)
-    proposal = proposals.by_id(proposal.id)
+    proposal = proposal_queries.by_id(proposal.id)
     assert condition_queries.unmet(proposal) == ["risk"]  # heard, and now looked at once more
     row = run_action(risk_actions.confirm_risk, officer, proposal)
     assert row.hearing == hearing
     assert condition_queries.unmet(proposal) == []
     with begin_write() as now:
         transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)  # the database's own guard agrees
-    assert proposals.by_id(proposal.id).state == "on_ballot"
+    assert proposal_queries.by_id(proposal.id).state == "on_ballot"
 
 
 @pytest.mark.parametrize("who", ["nobody", "a resident who says nothing", "an expert who is on no list"])
@@ -138,12 +138,12 @@ def test_hearing_without_speakers_does_not_clear_high_risk(story: Story, who: st
     proposal, officer, worker = story.deliberating(), story.as_("officer"), story.as_("worker1")
     run_action(risk_actions.assess_risk, officer, proposal, "街道平安办", conditions.risky(3, 3))
     code = call_forum(story, proposal, "hearing")
-    run_action(part_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
+    run_action(participation_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
     story.clock.move_to(reload_forum(code).starts_at)
     run_action(actions.open_forum, worker, reload_forum(code))
     if "resident" in who:
         run_action(
-            part_actions.check_in,
+            participation_actions.check_in,
             worker,
             reload_forum(code),
             queries.participants(reload_forum(code).id)[0].row,
@@ -185,7 +185,9 @@ def test_hearing_covers_amended_text_only_if_risks_are_unchanged(story: Story, c
 
     assess("noise")
     hearing = heard()
-    run_action(text_actions.amend, story.as_("resident01"), proposal, replace(TEXT, wish="改在屋顶上装。"))
+    run_action(
+        amendment_actions.amend, story.as_("resident01"), proposal, replace(TEXT, wish="改在屋顶上装。")
+    )
     if not confirmed:
         assert assess("safety") == ""
         refused("hearing_needed", risk_actions.confirm_risk, story.as_("officer"), proposal)

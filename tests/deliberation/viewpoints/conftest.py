@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.proposals import Story
+from builders.proposals import Story
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db

@@ -10,22 +10,22 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers import conditions
-from makers.proposals import Story
-from makers.visits import Visits
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
+from builders import conditions
+from builders.proposals import Story
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
-from micro_projects.deliberation.viewpoints import checks, rules
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.deliberation.viewpoints import integrity, rules
 from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
-from support.leafing import read_all_pages
+from support.pagination import read_all_pages
 
 pytestmark = pytest.mark.founded
 
@@ -41,7 +41,7 @@ def test_writing_argument_checks_phase_eligibility_text_and_quota(story: Story) 
     me = story.as_("resident05")
     refused("not_deliberating", lambda now: argument_actions.write(me, early, "for", "好", now))
     story.pass_until(early, "deliberating")
-    proposal = proposals.by_id(early.id)
+    proposal = proposal_queries.by_id(early.id)
     write = argument_actions.write
     refused("not_on_roll", lambda now: write(story.as_("neighbour01"), proposal, "for", "好", now))
     refused("not_listed", lambda now: write(story.as_("worker1"), proposal, "for", "好", now))
@@ -97,7 +97,7 @@ def test_argument_picked_from_comment_must_quote_it_verbatim(story: Story) -> No
         row = pick(story.as_("moderator"), proposal, comment, "against", "而且楼道窄，搬东西更难。", now)
     assert (row.author_id, row.picked_by) == (author.id, story.as_("moderator").id)
     assert argument_queries.pickable(proposal.id, None) == []
-    contribution = conduct_hooks.get_contributions("argument", [row.id])[row.id]
+    contribution = moderation_hookspecs.get_contributions("argument", [row.id])[row.id]
     assert contribution.author_id == author.id
 
 
@@ -148,7 +148,7 @@ def test_argument_endorsed_by_both_sides_ranks_first(story: Story) -> None:
     audit_entries = db.session.scalars(sa.select(AuditEntry).where(AuditEntry.act == "argument.mark")).all()
     assert len(audit_entries) == 9
     assert {row.facts for row in audit_entries} == {"{}"}  # that somebody marked; not what
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
     with pytest.raises(DatabaseError, match="argument_mark_listed"):
         db.session.execute(
             sa.text(
@@ -168,7 +168,7 @@ def test_argument_card_shows_equal_sides_and_counts_the_rest(story: Story) -> No
         argument_actions.write(story.as_("resident20"), proposal, "against", "反对0", now)
     sides = argument_queries.card(argument_queries.ranked([proposal.id]))
     assert [(s.code, len(s.shown), len(s.folded)) for s in sides] == [("for", 1, 4), ("against", 1, 0)]
-    facts = proposal_hooks.get_deliberation_facts([proposal.id])[proposal.id]["card"]
+    facts = proposal_hookspecs.get_deliberation_facts([proposal.id])[proposal.id]["card"]
     assert (facts["more_for"], facts["more_against"]) == (4, 0)
     assert facts["reasons_against"][0] == {
         "text": "反对0",

@@ -11,19 +11,19 @@ import sqlalchemy as sa
 from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
-from makers.visits import Visits
-from micro_projects.community.journal.models import AuditEntry
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people.models import RollEntry
 from micro_projects.compat.legacy import deliberation
-from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
+from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.deliberation.viewpoints import (
     actions,
-    checks,
     closing_actions,
-    desk_queries,
+    integrity,
     jobs,
     queries,
     rules,
+    task_queries,
 )
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import (
@@ -38,7 +38,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
@@ -114,7 +114,7 @@ def test_answering_survey_checks_eligibility_and_input(talk: SurveyScenario) -> 
 
 
 def test_worker_enters_answers_for_resident(talk: SurveyScenario) -> None:
-    entry = proposals.entry_typed("DEMO00000004", talk.founded.place().id)
+    entry = proposal_queries.entry_typed("DEMO00000004", talk.founded.place().id)
     worker = talk.as_("worker1")
     refused("no_answers", lambda now: actions.answer_for(worker, talk.row, entry, {}, now))
     refused(
@@ -146,7 +146,7 @@ def test_worker_enters_answers_for_resident(talk: SurveyScenario) -> None:
 
 @pytest.mark.each_database
 def test_bulk_answers_use_few_queries(talk: SurveyScenario) -> None:
-    entry = proposals.entry_typed("DEMO00000004", talk.founded.place().id)
+    entry = proposal_queries.entry_typed("DEMO00000004", talk.founded.place().id)
     worker, asked = talk.as_("worker1"), []
     refused(
         rules.NO_STATEMENT.code,
@@ -167,7 +167,7 @@ def test_bulk_answers_use_few_queries(talk: SurveyScenario) -> None:
     assert counts == [(1, 0, 0)] * 2 + [(0, 0, 1)] * 4 + [(0, 0, 0)] * (len(SEEDS) - 6)
     assert (talk.row.answers, db.session.get_one(Participant, (talk.row.id, entry.id)).answers) == (8, 6)
     assert asked[2] == asked[1]
-    assert list(checks.counters()) == []
+    assert list(integrity.counters()) == []
 
 
 def test_resident_statements_are_validated_and_limited(talk: SurveyScenario) -> None:
@@ -181,7 +181,7 @@ def test_resident_statements_are_validated_and_limited(talk: SurveyScenario) -> 
             actions.add_statement(me, talk.row, f"第{n}句", now)
     refused("enough_said", lambda now: actions.add_statement(me, talk.row, "第四句", now))
     assert (
-        conduct_hooks.get_contributions("statement", [deliberation.statement(talk.row.id, 9).id])
+        moderation_hookspecs.get_contributions("statement", [deliberation.statement(talk.row.id, 9).id])
         .popitem()[1]
         .author_id
         == me.id
@@ -202,7 +202,7 @@ def test_hidden_statement_is_not_listed_and_cannot_be_answered(talk: SurveyScena
 
 def _hide(statement_id: int, talk: SurveyScenario) -> None:
     """As conduct leaves it; how that comes about is that package's story."""
-    from micro_projects.deliberation.conduct.models import ModerationDecision, ModerationReview
+    from micro_projects.deliberation.moderation.models import ModerationDecision, ModerationReview
 
     author = db.session.get_one(Statement, statement_id).author_id
     with begin_write() as now:
@@ -242,7 +242,7 @@ def test_final_result_has_at_least_five_more_participants_than_interim(talk: Sur
     talk.pass_time(days=11)
     last = queries.load_survey_page(talk.code).read
     assert [result.participants for result in (before, last) if result] == [20, 26]
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
 
 
 def test_scheduler_regroups_only_with_enough_new_participants(talk: SurveyScenario) -> None:
@@ -271,7 +271,7 @@ def test_scheduler_regroups_only_with_enough_new_participants(talk: SurveyScenar
         talk.answer(f"resident{n:02d}", s1="agree", s2="disagree")
     talk.pass_time(minutes=11)
     assert queries.load_survey_page(talk.code).result.version == talk.row.answers  # type: ignore[union-attr]
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
 
 
 @pytest.mark.each_database
@@ -280,22 +280,22 @@ def test_doctor_detects_answer_count_mismatch(talk: SurveyScenario, days: int, s
     talk.answer("resident01", s1="agree", s2="disagree")
     talk.answer("resident02", s1="agree", s2="pass")
     talk.pass_time(days=days)
-    assert (talk.row.state, list(checks.counters())) == (state, [])
+    assert (talk.row.state, list(integrity.counters())) == (state, [])
     with begin_write():
         db.session.execute(sa.update(Statement).where(Statement.number == 2).values(passed=0, agree=1))
         db.session.execute(sa.update(Statement).where(Statement.number == 3).values(disagree=1))
-    assert sorted(text for _check, text in checks.counters()) == [
+    assert sorted(text for _check, text in integrity.counters()) == [
         f"statement {number} of {talk.code} does not count its answers" for number in (2, 3)
     ]
 
 
 def test_survey_task_is_shown_to_nonparticipants(talk: SurveyScenario) -> None:
     me = talk.as_("resident01")
-    assert [item.what for item in desk_queries.list_tasks(me, talk.now)] == [desk_queries.ANSWER]
+    assert [item.what for item in task_queries.list_tasks(me, talk.now)] == [task_queries.ANSWER]
     talk.answer("resident01", s1="agree")
-    assert desk_queries.list_tasks(me, talk.now) == []
-    assert desk_queries.list_tasks(talk.as_("neighbour01"), talk.now) == []
-    assert desk_queries.list_tasks(talk.as_("officer"), talk.now) == []
+    assert task_queries.list_tasks(me, talk.now) == []
+    assert task_queries.list_tasks(talk.as_("neighbour01"), talk.now) == []
+    assert task_queries.list_tasks(talk.as_("officer"), talk.now) == []
 
 
 # -- closing -------------------------------------------------------------------------------------------
@@ -330,7 +330,7 @@ def test_closing_anonymizes_answers_and_discloses_counts(talk: SurveyScenario) -
     assert first["total"] == {"agree": 12, "disagree": 14, "pass": None}
     assert first["groups"][0] == {"agree": None, "disagree": None, "pass": None}
     assert "author" not in json.dumps(facts)
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
 
 
 @pytest.mark.each_database
@@ -353,7 +353,7 @@ def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveySce
         21,
     )
     assert db.session.scalar(closed) is None
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
     talk.pass_time(seconds=5)
     assert (count(Stance), count(Participant)) == (0, 0)
     assert (
@@ -362,7 +362,7 @@ def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveySce
     )
     facts = json.loads(_part(db.session.scalars(closed).one(), "facts"))
     assert (facts["sizes"], facts["answers_hash"]) == ([14, 12], closing_actions.commitment(talk.row.id))
-    assert not [found for check in checks.CHECKS for found in check()]
+    assert not [found for check in integrity.CHECKS for found in check()]
 
 
 def test_unanswered_survey_closes(talk: SurveyScenario, client) -> None:

@@ -7,14 +7,14 @@ import re
 import pytest
 from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
-from makers.pressing import Person
-from makers.proposals import Story
+from builders.page_navigation import Person
+from builders.proposals import Story
 from micro_projects.compat.legacy import deliberation
-from micro_projects.deliberation.conduct import review_actions, review_queries
-from micro_projects.deliberation.conduct.models import Contribution
+from micro_projects.deliberation.moderation import review_actions, review_queries
+from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
 from micro_projects.extensions import db
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
@@ -206,7 +206,7 @@ def test_argument_pages_work(story: Story, client: Client) -> None:
     sign_in(client, "resident06")
     assert statements(client, here) <= 12
     assert statements(client, f"{here}/arguments") <= 12
-    assert proposals.by_code(p.code).state == "deliberating"
+    assert proposal_queries.by_code(p.code).state == "deliberating"
 
 
 def test_pages_render_in_english(talk: SurveyScenario, client: Client) -> None:

@@ -7,9 +7,9 @@ import re
 import pytest
 from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
-from makers.objecting import Objecting
-from makers.pressing import Person
-from micro_projects.deliberation.conduct.models import ModerationReview
+from builders.objections import Objecting
+from builders.page_navigation import Person
+from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.extensions import db

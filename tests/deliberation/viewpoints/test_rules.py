@@ -10,8 +10,12 @@ from hypothesis import strategies as st
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.arguments import bridging
 from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
-from micro_projects.deliberation.viewpoints.groups import picture, representing
-from micro_projects.deliberation.viewpoints.groups.representing import AGREED, DISAGREED, ConsensusStatement
+from micro_projects.deliberation.viewpoints.groups import diagram, group_statistics
+from micro_projects.deliberation.viewpoints.groups.group_statistics import (
+    AGREED,
+    DISAGREED,
+    ConsensusStatement,
+)
 from micro_projects.deliberation.viewpoints.rules import StatementTally
 
 COUNT = st.integers(0, 5000)
@@ -62,32 +66,34 @@ TABLE = np.array(
 
 
 def test_consensus_and_group_specific_statements_are_identified() -> None:
-    joined = representing.shared(TABLE)
+    joined = group_statistics.shared(TABLE)
     assert [(item.statement, item.side) for item in joined] == [(0, AGREED)]
     assert joined[0] == ConsensusStatement(0, AGREED, pytest.approx(29 / 32 * 19 / 22))
-    large, small = representing.typical(TABLE)
+    large, small = group_statistics.typical(TABLE)
     assert [(item.statement, item.side) for item in large] == [(2, AGREED), (1, DISAGREED)]
     assert [(item.statement, item.side) for item in small] == [(1, AGREED), (2, DISAGREED)]
-    assert representing.typical(TABLE[:1]) == []
-    assert representing.spread(TABLE)[1] == max(representing.spread(TABLE))
+    assert group_statistics.typical(TABLE[:1]) == []
+    assert group_statistics.spread(TABLE)[1] == max(group_statistics.spread(TABLE))
 
 
 def test_proportion_significance_tests_detect_clear_differences() -> None:
-    assert representing.share(0, 0) == 0.5
-    assert representing.more_than_half(9, 9) > representing.SURE > representing.more_than_half(5, 9)
-    assert representing.more_than_elsewhere(9, 10, 1, 10) > representing.SURE
-    assert representing.more_than_elsewhere(1, 10, 9, 10) < 0
-    assert representing.more_than_elsewhere(10, 10, 10, 10) == 0
+    assert group_statistics.share(0, 0) == 0.5
+    assert (
+        group_statistics.more_than_half(9, 9) > group_statistics.SURE > group_statistics.more_than_half(5, 9)
+    )
+    assert group_statistics.more_than_elsewhere(9, 10, 1, 10) > group_statistics.SURE
+    assert group_statistics.more_than_elsewhere(1, 10, 9, 10) < 0
+    assert group_statistics.more_than_elsewhere(10, 10, 10, 10) == 0
 
 
 @given(st.lists(st.integers(0, 12), min_size=1, max_size=5))
 def test_small_counts_are_hidden_and_not_derivable_from_total(row: list[int]) -> None:
-    shown = representing.mask_small_counts(row)
-    assert all(cell is None or cell >= representing.FEWEST for cell in shown)
+    shown = group_statistics.mask_small_counts(row)
+    assert all(cell is None or cell >= group_statistics.FEWEST for cell in shown)
     hidden = [n for n, cell in zip(row, shown, strict=True) if cell is None]
     assert len(hidden) != 1 or len(row) == 1
-    assert representing.total(row) in (None, sum(row))
-    assert (representing.total(row) is None) == (sum(row) < representing.FEWEST)
+    assert group_statistics.total(row) in (None, sum(row))
+    assert (group_statistics.total(row) is None) == (sum(row) < group_statistics.FEWEST)
 
 
 # -- what is asked next --------------------------------------------------------------------------------
@@ -119,11 +125,11 @@ def test_share_is_rounded_to_tenths(n: int, of: int, tenths: int) -> None:
 
 @given(st.lists(st.integers(5, 900), min_size=1, max_size=5))
 def test_chart_areas_are_proportional(sizes: list[int]) -> None:
-    drawn = picture.picture(sizes)
+    drawn = diagram.picture(sizes)
     areas = [circle.r**2 / circle.size for circle in drawn.circles]
     assert max(areas) == pytest.approx(min(areas), rel=0.1)
     assert all(c.x - c.r >= 0 and c.x + c.r <= drawn.width + 0.2 for c in drawn.circles)
-    assert all(2 * c.r <= picture.TALLEST + 0.2 for c in drawn.circles)
+    assert all(2 * c.r <= diagram.TALLEST + 0.2 for c in drawn.circles)
 
 
 def test_missing_participants_count_down_to_twenty() -> None:

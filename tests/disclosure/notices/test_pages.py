@@ -8,16 +8,16 @@ from io import BytesIO
 import pytest
 from sqlalchemy import event
 
-from makers.pictures import picture
-from micro_projects.disclosure.log import lots
+from builders.pictures import picture
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objection_actions
-from micro_projects.disclosure.objections import deciding as objection_deciding
+from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
 from micro_projects.disclosure.objections.actions import ObjectionInput
-from micro_projects.disclosure.sheets.making import make_due
+from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from micro_projects.kernel.tlog import merkle as tree
+from micro_projects.kernel.tlog import merkle as tlog_merkle
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
@@ -153,7 +153,7 @@ def objection_queries_subject(notice_id, n):
 
 def prepared(story):
     with begin_write() as now:
-        return lots.prepare(
+        return random_draws.prepare(
             story.actor("worker1"), "tie", story.cycle.subject, [1, 2, 3, 4, 5], "骰子", now, now
         )
 
@@ -290,15 +290,15 @@ def test_inclusion_and_consistency_proofs_verify_independently(story, client):
     for index in range(size):
         response = client.get(f"/log/QH/proof/inclusion?index={index}&size={size}").json
         entry = client.get(f"/disclosures/QH/{index}.json").json
-        assert tree.leaf_hash(entry["entry"].encode()).hex() == response["leaf"]
+        assert tlog_merkle.leaf_hash(entry["entry"].encode()).hex() == response["leaf"]
         proof = [bytes.fromhex(h) for h in response["proof"]]
         leaf, root = bytes.fromhex(response["leaf"]), bytes.fromhex(response["root"])
-        assert tree.verify_inclusion(leaf, index, size, proof, root)
+        assert tlog_merkle.verify_inclusion(leaf, index, size, proof, root)
     for old in range(1, size + 1):
         response = client.get(f"/log/QH/proof/consistency?from={old}&to={size}").json
         proof = [bytes.fromhex(h) for h in response["proof"]]
         roots = bytes.fromhex(response["from_root"]), bytes.fromhex(response["to_root"])
-        assert tree.verify_consistency(old, size, *roots, proof)
+        assert tlog_merkle.verify_consistency(old, size, *roots, proof)
     for wrong in ("index=999", "index=0&size=0", "index=x", "index=-1", "index=1&size=1", ""):
         assert client.get(f"/log/QH/proof/inclusion?{wrong}").status_code == 422, wrong
     for wrong in ("from=5&to=2", "from=999", "from=0&to=9999", ""):
@@ -367,9 +367,9 @@ def test_notice_log_and_objection_pages_render_in_english(story, client):
         assert client.get(path).status_code == 200
 
 
-@pytest.mark.unhung
+@pytest.mark.not_posted
 def test_task_list_shows_pending_work(story, heard):
-    from micro_projects.disclosure import desk
+    from micro_projects.disclosure import tasks
 
     code = story.post("D1", story.subjects(1), **FACTS)
     filed = story.do(
@@ -377,7 +377,7 @@ def test_task_list_shows_pending_work(story, heard):
     )
 
     def lines(login):
-        return {item.what for item in desk.items(story.actor(login), story.clock.now())}
+        return {item.what for item in tasks.items(story.actor(login), story.clock.now())}
 
     handler = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
     assert "张贴公示%(code)s并登记" in lines("worker1")
@@ -386,7 +386,7 @@ def test_task_list_shows_pending_work(story, heard):
     assert lines("resident02") == set()
     prepared(story)
     assert "录入公开抽签的号码：%(source)s" in lines("worker1")
-    story.do(objection_deciding.acknowledge, handler, filed)
+    story.do(objection_decision_actions.acknowledge, handler, filed)
     assert "答复异议%(code)s" in lines(handler)
     story.at("2026-03-10T09:00+08:00")
     assert "核对公示%(code)s的意见箱" in lines("worker1")

@@ -18,9 +18,9 @@ Rows = list[dict[str, str]]
 @pytest.fixture
 def files(inside: Flask) -> dict[str, bytes]:
     """Every file of the played cycle."""
-    from micro_projects.disclosure.open_data import producing
+    from micro_projects.disclosure.open_data import export
 
-    return producing.files("FT-LH", 2026)
+    return export.files("FT-LH", 2026)
 
 
 @pytest.fixture

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.open_data import producing
-from micro_projects.disclosure.open_data.district import Cycle, archive
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.open_data import export as open_data_export
+from micro_projects.disclosure.open_data.district_archive import Cycle, archive
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from support import published_schemas as schemas
-from support.work import count_calls
+from support.work_counter import count_calls
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -71,7 +71,7 @@ def test_district_file_is_cacheable_and_listed_in_catalogue(client: Client) -> N
 
 def test_district_export_memory_does_not_grow_with_years(inside: Flask) -> None:
     """Every year is the played one; each is read once, and given away before the next."""
-    place = places.community("FT-LH")
+    place = place_queries.community("FT-LH")
 
     def export(years: int) -> None:
         pieces = archive(
@@ -88,6 +88,6 @@ def test_district_export_memory_does_not_grow_with_years(inside: Flask) -> None:
 
     with count_calls() as ran:
         export(2)
-    assert ran[producing.dataset.__code__] == 2
+    assert ran[open_data_export.dataset.__code__] == 2
     few, many = peak_memory(2), peak_memory(20)
     assert many < few * 3 // 2

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 
 from micro_projects.disclosure.open_data.feeds import atom, calendars
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 
 ZONE = ZoneInfo("Asia/Shanghai")
 WHERE = DatasetScope("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")

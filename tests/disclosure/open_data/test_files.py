@@ -134,7 +134,7 @@ def test_only_expected_columns_are_always_empty(read: Read) -> None:
 
 
 def test_json_rows_equal_csv_rows(files: Files, read: Read) -> None:
-    from micro_projects.disclosure.open_data.tables.cells import restored
+    from micro_projects.disclosure.open_data.tables.csv_escaping import restored
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
     for table in TABLES.values():
@@ -253,33 +253,33 @@ def test_files_contain_no_undisclosed_data(inside: Flask, files: Files) -> None:
 
 
 def test_regenerated_files_are_byte_identical(inside: Flask, files: Files, clock: ManualClock) -> None:
-    from micro_projects.disclosure.open_data import producing
+    from micro_projects.disclosure.open_data import export
 
     clock.forward(timedelta(days=400))
-    again = producing.files("FT-LH", YEAR)
+    again = export.files("FT-LH", YEAR)
     assert {name for name in files if files[name] != again[name]} == set()
     assert list(files) == list(again)
 
 
 def test_export_up_to_log_size_omits_later_entries(inside: Flask, files: Files) -> None:
-    from micro_projects.disclosure.open_data import producing
+    from micro_projects.disclosure.open_data import export
 
     log = scalar("SELECT code FROM log")
     at = scalar("SELECT max(\"index\") FROM log_entry WHERE kind = 'round.opened'") + 1
-    early = producing.files("FT-LH", YEAR, {log: at})
+    early = export.files("FT-LH", YEAR, {log: at})
     indexes = [row["index"] for row in json.loads(early["disclosures.json"])["rows"]]
     assert max(indexes) == at - 1
     assert not any(name.startswith("rounds/") for name in early)
     assert json.loads(early["payments.json"])["rows"] == json.loads(early["results.json"])["rows"] == []
-    whole = producing.files("FT-LH", YEAR, {log: scalar("SELECT size FROM log")})
+    whole = export.files("FT-LH", YEAR, {log: scalar("SELECT size FROM log")})
     assert whole == files
 
 
 def test_project_export_is_subset_of_year_export(inside: Flask, files: Files) -> None:
-    from micro_projects.disclosure.open_data import producing
+    from micro_projects.disclosure.open_data import export
 
     code = scalar("SELECT code FROM subject WHERE kind = 'project' ORDER BY id LIMIT 1")
-    alone = producing.files_of_project(code)
+    alone = export.files_of_project(code)
     for name in ("projects", "payments", "milestones", "ledger", "notices", "quotations", "disclosures"):
         mine, all_ = (json.loads(f[f"{name}.json"])["rows"] for f in (alone, files))
         assert mine
@@ -292,8 +292,8 @@ def test_project_export_is_subset_of_year_export(inside: Flask, files: Files) ->
 
 
 def test_redacted_text_is_removed_from_all_files(inside: Flask, files: Files) -> None:
-    from micro_projects.community.places import queries as places
-    from micro_projects.disclosure.open_data import kept, producing
+    from micro_projects.community.places import queries as place_queries
+    from micro_projects.disclosure.open_data import cache, export
     from micro_projects.extensions import db
 
     unredacted_text = "为独居老人装一键呼叫器"
@@ -307,8 +307,8 @@ def test_redacted_text_is_removed_from_all_files(inside: Flask, files: Files) ->
     assert parts, "what people wrote is a part of its own"
     redacted_text = parts[0].body.decode()
     assert redacted_text in files["proposals.csv"].decode()
-    place = places.community("FT-LH")
-    before = kept.file(place, YEAR, "proposals.csv")
+    place = place_queries.community("FT-LH")
+    before = cache.file(place, YEAR, "proposals.csv")
     for row in parts:
         if row.body.decode() == redacted_text:
             db.session.execute(
@@ -318,10 +318,10 @@ def test_redacted_text_is_removed_from_all_files(inside: Flask, files: Files) ->
                 ),
                 {"l": row.log_id, "i": row.index, "n": row.name},
             )
-    after = kept.file(place, YEAR, "proposals.csv")
+    after = cache.file(place, YEAR, "proposals.csv")
     assert redacted_text not in after.body.decode()
     assert after.sha256 != before.sha256, "a withheld part is a new file at once"
-    assert not any(redacted_text.encode() in body for body in producing.files("FT-LH", YEAR).values())
+    assert not any(redacted_text.encode() in body for body in export.files("FT-LH", YEAR).values())
     assert unredacted_text in after.body.decode()
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from makers.proposals import Story
+from builders.proposals import Story
 
 pytestmark = pytest.mark.founded
 

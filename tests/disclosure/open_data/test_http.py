@@ -104,9 +104,13 @@ def test_unknown_files_return_404(client: Client) -> None:
 
 
 def test_cached_file_needs_fewer_queries(client: Client) -> None:
-    from micro_projects.disclosure.open_data import kept
+    from micro_projects.disclosure.open_data import cache as open_data_cache
 
-    for cache in (kept._load_cycle_dataset, kept._generate_file, kept._generate_feed):
+    for cache in (
+        open_data_cache._load_cycle_dataset,
+        open_data_cache._generate_file,
+        open_data_cache._generate_feed,
+    ):
         cache.cache_clear()
     with record_statements() as first:
         client.get(f"{HERE}/ledger.csv")
@@ -120,8 +124,8 @@ def test_cached_file_needs_fewer_queries(client: Client) -> None:
 
 
 def test_new_disclosure_invalidates_cached_files(client: Client, inside: Flask) -> None:
-    from micro_projects.cycles import queries as cycles
-    from micro_projects.disclosure.log.disclosing import disclose
+    from micro_projects.cycles import queries as cycle_queries
+    from micro_projects.disclosure.log.writer import disclose
     from micro_projects.web.i18n.messages import build_message
     from micro_projects.web.transactions import begin_write
 
@@ -131,7 +135,7 @@ def test_new_disclosure_invalidates_cached_files(client: Client, inside: Flask) 
         assert client.get(CATALOGUE).data == listed.data
     assert not [statement for statement in again if "log_entry" in str(statement)]
     inside.extensions["clock"].forward(timedelta(days=1))
-    cycle = cycles.cycle("FT-LH", 2026)
+    cycle = cycle_queries.cycle("FT-LH", 2026)
     with begin_write() as now:
         disclose(
             "cycle.ended",
@@ -151,12 +155,12 @@ def test_new_disclosure_invalidates_cached_files(client: Client, inside: Flask) 
 
 
 def test_sitemap_index_skips_empty_id_ranges(client: Client, inside: Flask) -> None:
-    from micro_projects.community.journal.models import SubjectRow
-    from micro_projects.community.places import queries as places
+    from micro_projects.community.audit_trail.models import SubjectRow
+    from micro_projects.community.places import queries as place_queries
     from micro_projects.extensions import db
     from micro_projects.web.transactions import begin_write
 
-    before, place = parse_sitemap_urls(client.get("/sitemap.xml").data), places.place("FT-LH")
+    before, place = parse_sitemap_urls(client.get("/sitemap.xml").data), place_queries.place("FT-LH")
     with begin_write():
         db.session.add(SubjectRow(id=10**9, kind="far", code="FAR", place_id=place.id, path=place.path))
     added = set(parse_sitemap_urls(client.get("/sitemap.xml").data)) - set(before)
@@ -201,13 +205,16 @@ def test_pages_link_to_feeds_and_open_data(client: Client) -> None:
 
 
 def test_unknown_session_codes_leave_cache_unchanged(client: Client, inside: Flask) -> None:
-    from micro_projects.disclosure.open_data import kept
+    from micro_projects.disclosure.open_data import cache
 
     assert client.get("/c/FT-LH/sessions.ics").status_code == 200
-    before = kept._load_place_dataset.cache_info().misses, kept._generate_feed.cache_info().currsize
+    before = cache._load_place_dataset.cache_info().misses, cache._generate_feed.cache_info().currsize
     for n in range(5):
         assert client.get(f"/sessions/FT-LH-2026-S9{n}.ics").status_code == 404
-    assert (kept._load_place_dataset.cache_info().misses, kept._generate_feed.cache_info().currsize) == before
+    assert (
+        cache._load_place_dataset.cache_info().misses,
+        cache._generate_feed.cache_info().currsize,
+    ) == before
     assert client.get("/sessions/FT-LH-2026-S01.ics").status_code == 200
 
 

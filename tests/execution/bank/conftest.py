@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.bank import Bank
+from builders.bank import Bank
 
 if TYPE_CHECKING:
     from flask import Flask

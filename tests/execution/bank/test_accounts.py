@@ -5,21 +5,21 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select, update
 
-from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
-from makers.project_pages import ProjectPages
-from makers.projects import credit
-from makers.visits import Visits
-from makers.warranty import get_contractor, start_third_party_repair
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.models import Notification
+from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
+from builders.project_pages import ProjectPages
+from builders.projects import credit
+from builders.visitors import Visits
+from builders.warranty import get_contractor, start_third_party_repair
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import AccountDetails
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
+from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
@@ -91,7 +91,7 @@ def test_two_contractors_cannot_share_payee_account(bank: Bank) -> None:
 def test_finance_of_other_community_cannot_manage_accounts(bank: Bank) -> None:
     bank.to_execution().entered()
     with begin_write() as now:
-        elsewhere = places.place("FT-XM")
+        elsewhere = place_queries.place("FT-XM")
         person = bank.as_("worker9").id
         people_actions.add_role_holding(
             bank.as_("admin"), elsewhere.id, person, "finance", bank.today(), None, now
@@ -110,7 +110,7 @@ def test_contractor_is_notified_of_account_change(bank: Bank) -> None:
 
 def test_area_has_only_one_active_paying_account(bank: Bank) -> None:
     bank.with_account()
-    above = places.place("FT")
+    above = place_queries.place("FT")
     with refused("paying_account_there"), begin_write() as now:
         account_actions.open_account(bank.as_("finance"), above, "街道办", AccountDetails(OWN, BANK), now)
     first = bank.account.id
@@ -123,7 +123,7 @@ def test_renamed_contractor_must_reenter_account_before_payment(bank: Bank) -> N
     bank.paid_advance()
     visits, new = Visits(bank.app, bank.clock), "青禾建设有限公司"
     with begin_write() as now:
-        firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
+        contractor_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
     assert "现在没有可以付的款" in visits.sees("finance", "/c/FT-LH/bank/orders/new")
     assert "填写单位的收款账户" in visits.sees("contractor1", "/desk")
     assert "款项付到尾号" not in visits.sees("contractor1", "/contractor/account")
@@ -195,7 +195,7 @@ def test_account_under_former_contractor_name_is_not_shown_as_active(bank: Bank)
     visits.sends("contractor1", "/contractor/account", holder=name(1), bank=BANK, number=NUMBERS[2])
     assert "正在使用的账户" in visits.sees("finance", at)
     with begin_write() as now:
-        firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
+        contractor_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
     visits.sends("contractor1", "/contractor/account", holder=new, bank=BANK, number=NUMBERS[1])
     page = visits.sees("finance", at)
     assert "正在使用的账户" not in page

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from execution.bank.test_paid_once import (
+from execution.bank.test_double_payment_prevention import (
     get_movement_key,
     import_lines_separately,
     mark_unpaid,
@@ -14,14 +14,14 @@ from execution.bank.test_paid_once import (
 from execution.bank.test_repayments import create_and_send_order, reconciliation_totals, submit_line_decision
 from execution.bank.test_xml_statement import camt, entry
 
-from makers.bank import Bank, Entry, csv_of
-from makers.project_pages import ProjectPages
-from makers.visits import Visits
+from builders.bank import Bank, Entry, csv_of
+from builders.project_pages import ProjectPages
+from builders.visitors import Visits
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.kernel.money import Money
 from support.notifications import count_notifications
 
@@ -85,7 +85,7 @@ def test_confirmed_payment_is_reversible_once_retention_is_reversed(bank: Bank) 
     create_and_send_order(bank, codes)
     import_lines_separately(bank, (-6_790, codes[0]), (-300, codes[1]))
     assert reconciliation_totals(bank) == (14_000 + 7_090, 0, 0)
-    assert (list(queries.to_order(bank.place.path)), ledger.reconcile()) == ([], [])
+    assert (list(queries.to_order(bank.place.path)), funds_queries.reconcile()) == ([], [])
 
 
 @pytest.mark.parametrize("days", [0, 1])

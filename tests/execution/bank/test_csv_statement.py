@@ -11,7 +11,7 @@ from datetime import date
 import openpyxl
 import pytest
 
-from micro_projects.execution.bank.statements import csv as csv_statement
+from micro_projects.execution.bank.statements import csv as statement_csv
 from micro_projects.execution.bank.statements.rules import Statement
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -26,19 +26,19 @@ PLAIN = """\
 
 def parse_single_statement(text: str | bytes, **balances: Money) -> Statement:
     data = text if isinstance(text, bytes) else text.encode()
-    read = csv_statement.read(data, TODAY, **balances)
+    read = statement_csv.read(data, TODAY, **balances)
     assert read.faults == ()
     (statement,) = read.statements
     return statement
 
 
 def faults(text: str) -> dict[int, str]:
-    return {fault.line: fault.why for fault in csv_statement.read(text.encode(), TODAY).faults}
+    return {fault.line: fault.why for fault in statement_csv.read(text.encode(), TODAY).faults}
 
 
 def get_refusal_code(text: str | bytes, **balances: Money) -> str:
     with pytest.raises(Refused) as refusal:
-        csv_statement.read(text if isinstance(text, bytes) else text.encode(), TODAY, **balances)
+        statement_csv.read(text if isinstance(text, bytes) else text.encode(), TODAY, **balances)
     return refusal.value.refusal.code
 
 
@@ -116,7 +116,7 @@ def test_negative_debit_is_parsed_as_credit() -> None:
 
 
 def test_amount_without_direction_is_an_error() -> None:
-    assert faults("日期,金额,余额\n2026-03-05,4000,96000\n") == {2: csv_statement.NO_WAY}
+    assert faults("日期,金额,余额\n2026-03-05,4000,96000\n") == {2: statement_csv.NO_WAY}
 
 
 def test_every_invalid_line_is_reported_with_its_error() -> None:
@@ -126,24 +126,24 @@ def test_every_invalid_line_is_reported_with_its_error() -> None:
         '2026-03-07,"1.234,50",,1,,,,,H\n'
     )
     assert faults(wrong) == {
-        4: csv_statement.WHICH_DAY,
-        5: csv_statement.BAD_DAY,
-        6: csv_statement.BAD_SUM,
-        7: csv_statement.TWO_SUMS,
-        8: csv_statement.NO_SUM,
-        9: csv_statement.LATER,
-        10: csv_statement.LOST_SERIAL,
-        11: csv_statement.BAD_SUM,
+        4: statement_csv.WHICH_DAY,
+        5: statement_csv.BAD_DAY,
+        6: statement_csv.BAD_SUM,
+        7: statement_csv.TWO_SUMS,
+        8: statement_csv.NO_SUM,
+        9: statement_csv.LATER,
+        10: statement_csv.LOST_SERIAL,
+        11: statement_csv.BAD_SUM,
     }
 
 
 def test_running_balance_detects_removed_or_altered_line() -> None:
     lines = (PLAIN + "2026-03-07,500.00,,96000.00,甲,,,,A3\n").splitlines()
-    assert faults("\n".join([*lines[:2], lines[3]])) == {3: csv_statement.BREAKS}
+    assert faults("\n".join([*lines[:2], lines[3]])) == {3: statement_csv.BREAKS}
     assert (
         faults("\n".join(lines).replace("4000.00,,", "4000.01,,", 1)) == {}
     )  # the first line opens the file
-    assert faults("\n".join(lines).replace(",500.00,96500", ",500.01,96500")) == {3: csv_statement.BREAKS}
+    assert faults("\n".join(lines).replace(",500.00,96500", ",500.01,96500")) == {3: statement_csv.BREAKS}
 
 
 def test_file_without_balances_requires_matching_manual_balances() -> None:
@@ -156,9 +156,9 @@ def test_file_without_balances_requires_matching_manual_balances() -> None:
 
 
 def test_foreign_currency_and_multiple_accounts_are_rejected() -> None:
-    assert faults("日期,支出,收入,币种\n2026-03-05,1,,美元\n") == {2: csv_statement.NOT_YUAN}
+    assert faults("日期,支出,收入,币种\n2026-03-05,1,,美元\n") == {2: statement_csv.NOT_YUAN}
     two = "日期,支出,收入,余额,本方账号\n2026-03-05,1,,9,4000021209200001\n2026-03-05,1,,8,4000021209200002\n"
-    assert faults(two) == {3: csv_statement.OTHER_OWN}
+    assert faults(two) == {3: statement_csv.OTHER_OWN}
 
 
 @pytest.mark.parametrize(
@@ -238,17 +238,17 @@ def test_empty_statement_gets_period_and_requires_equal_balances() -> None:
 
 
 def test_mangled_numbers_extra_cells_and_wrong_units_are_rejected() -> None:
-    assert faults(PLAIN.replace("755900000000011111", "7.559E+17")) == {2: csv_statement.LOST_NUMBER}
-    assert faults("日期,支出,收入,余额\n2026-03-05,4,000.00,,96,000.00\n") == {2: csv_statement.TOO_WIDE}
+    assert faults(PLAIN.replace("755900000000011111", "7.559E+17")) == {2: statement_csv.LOST_NUMBER}
+    assert faults("日期,支出,收入,余额\n2026-03-05,4,000.00,,96,000.00\n") == {2: statement_csv.TOO_WIDE}
     assert (
         get_refusal_code("日期,支出（万元）,收入（万元）\n2026-03-05,0.40,\n") == "statement_in_ten_thousands"
     )
     broken = '日期,支出,收入,余额,"对方\n户名"\n2026-03-05,4000,,96000,甲\n2026-03-06,x,,96000,乙\n'
-    assert faults(broken) == {3: csv_statement.BAD_SUM}
+    assert faults(broken) == {3: statement_csv.BAD_SUM}
 
 
 def test_zero_amount_line_is_skipped_with_note() -> None:
-    read = csv_statement.read((PLAIN + "2026-03-21,0.00,0.00,96500.00,,,利息税,,A3\n").encode(), TODAY)
+    read = statement_csv.read((PLAIN + "2026-03-21,0.00,0.00,96500.00,,,利息税,,A3\n").encode(), TODAY)
     assert len(read.statements[0].lines) == 2
     assert read.notes[0].facts == {"rows": "4"}
 
@@ -263,15 +263,15 @@ def test_manual_column_mapping_is_applied() -> None:
         line.amount for line in parse_single_statement(PLAIN).lines
     ]
     column_mapping = {"哪天": "on", "付了": "out", "给谁": "name", "事由": "text"}
-    read = csv_statement.read(renamed.encode(), TODAY, told=column_mapping)
+    read = statement_csv.read(renamed.encode(), TODAY, told=column_mapping)
     assert read.notes[0].facts["heading"] == "网点"  # guessed, because it holds a payment code
     assert [replace(line, text="") for line in read.statements[0].lines] == [
         replace(line, text="") for line in parse_single_statement(PLAIN).lines
     ]
     assert read.statements[0].lines[0].text == parse_single_statement(PLAIN).lines[0].text
-    left = csv_statement.read(renamed.encode(), TODAY, told={**column_mapping, "网点": "", "对方账号": ""})
+    left = statement_csv.read(renamed.encode(), TODAY, told={**column_mapping, "网点": "", "对方账号": ""})
     assert (left.unread, left.statements[0].lines[0].number) == ([], "")
-    assert [note.why for note in left.notes] == [csv_statement.NO_OWN]
+    assert [note.why for note in left.notes] == [statement_csv.NO_OWN]
 
 
 @pytest.mark.parametrize(
@@ -306,8 +306,8 @@ def test_negative_amount_notations_are_parsed(below: str) -> None:
 
 @pytest.mark.parametrize("typed", ["(-4000.00)", "-4000.00-", "(4000.00", "(见附言)"])
 def test_amount_with_two_signs_or_unmatched_bracket_is_rejected(typed: str) -> None:
-    (fault,) = csv_statement.read(PLAIN.replace("500.00,9", f"{typed},9").encode(), TODAY).faults
-    assert (fault.line, fault.why, fault.facts) == (3, csv_statement.BAD_SUM, {"typed": typed})
+    (fault,) = statement_csv.read(PLAIN.replace("500.00,9", f"{typed},9").encode(), TODAY).faults
+    assert (fault.line, fault.why, fault.facts) == (3, statement_csv.BAD_SUM, {"typed": typed})
 
 
 @pytest.mark.parametrize(
@@ -326,7 +326,7 @@ def test_total_and_carried_balance_rows_are_skipped(change: str, to: str) -> Non
 
 
 def test_undated_line_after_totals_is_reported() -> None:
-    assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: csv_statement.BAD_DAY}
+    assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: statement_csv.BAD_DAY}
 
 
 @pytest.mark.parametrize("both", ["收(付)方", "收（付）方"])
@@ -381,7 +381,7 @@ def test_signed_amounts_are_parsed_alongside_transaction_type_column(lines: str,
 
 
 def test_transaction_type_with_unsigned_amount_is_direction_error() -> None:
-    assert faults("交易日期,交易类型,交易金额,余额\n2026-03-05,转账,25,975") == {2: csv_statement.NO_WAY}
+    assert faults("交易日期,交易类型,交易金额,余额\n2026-03-05,转账,25,975") == {2: statement_csv.NO_WAY}
 
 
 def test_bracketed_payee_payer_heading_is_recognized() -> None:

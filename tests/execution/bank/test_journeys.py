@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.bank import Bank, Entry, csv_of
+from builders.bank import Bank, Entry, csv_of
 from micro_projects.execution.bank import queries
 from micro_projects.kernel.money import Money
 from support.people import People

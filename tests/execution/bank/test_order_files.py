@@ -10,7 +10,7 @@ from xml.etree import ElementTree as ET
 import openpyxl
 import pytest
 
-from micro_projects.execution.bank.orders import layout
+from micro_projects.execution.bank.orders import xlsx_template
 from micro_projects.execution.bank.orders.files import (
     NAMESPACE,
     Order,
@@ -75,14 +75,14 @@ def test_bank_template_is_filled_with_order_rows() -> None:
     sheet.append(["1", "例：4000…", "例：6222…", "张三", "广东", "1.00", "货款"])
     empty = io.BytesIO()
     book.save(empty)
-    filled = openpyxl.load_workbook(io.BytesIO(layout.read(empty.getvalue()).filled(ORDER))).active
+    filled = openpyxl.load_workbook(io.BytesIO(xlsx_template.read(empty.getvalue()).filled(ORDER))).active
     first, second = [[cell.value for cell in row] for row in filled.iter_rows(min_row=3)]
     assert first[:4] == ["1", "4000021209200001234", "755900000000011111", "青禾1号工程有限公司"]
     assert first[5:] == ["4000.50", "FT-LH-2026-901-P1 座椅"]
     assert (second[3], filled.cell(4, 4).data_type) == ("=HYPERLINK(1)", "s")
     for other in (b"", b"%PDF-1.4", as_csv(ORDER)):
         with pytest.raises(Refused, match="no_payment_form"):
-            layout.read(other)
+            xlsx_template.read(other)
 
 
 def test_xml_order_follows_pain_schema() -> None:
@@ -136,7 +136,7 @@ def test_bank_template_with_merged_cells_is_filled_below_headings() -> None:
     for cells in ("A1:A2", "B1:B2", "C1:C2", "A3:C3"):
         book.active.merge_cells(cells)
     book.save(empty)
-    filled = openpyxl.load_workbook(io.BytesIO(layout.read(empty.getvalue()).filled(ORDER))).active
+    filled = openpyxl.load_workbook(io.BytesIO(xlsx_template.read(empty.getvalue()).filled(ORDER))).active
     assert list(filled.iter_rows(min_row=3, values_only=True)) == [
         ("1", "755900000000011111", "4000.50"),
         ("2", "755900000000022222", "0.01"),
@@ -153,6 +153,6 @@ def test_bank_template_with_non_yuan_unit_is_rejected() -> None:
 
     for title, amount in (("单位：万元", "金额"), ("批量转账", "金额（万元）"), ("批量转账", "金额（分）")):
         with pytest.raises(Refused, match="payment_form_not_in_yuan"):
-            layout.read(form(title, amount))
+            xlsx_template.read(form(title, amount))
     for amount in ("金额（元，精确到分）", "金额（单笔不超过100万元）"):
-        assert layout.read(form("付款单位：莲花社区", amount)).places[1] == "amount"
+        assert xlsx_template.read(form("付款单位：莲花社区", amount)).places[1] == "amount"

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import pytest
 from execution.funds.test_freezes import freeze_funds, lift_freeze
-from execution.projects.test_not_late import get_pending_step, verify_payment
+from execution.project.test_overdue_exemptions import get_pending_step, verify_payment
 from sqlalchemy import select
 
-from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
-from makers.visits import Visits
-from micro_projects.community.letters.models import Notification
-from micro_projects.execution.bank import checks, desk_queries, queries
+from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
+from builders.visitors import Visits
+from micro_projects.community.inbox.models import Notification
+from micro_projects.execution.bank import integrity, queries, task_queries
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import match_actions
-from micro_projects.execution.funds.freezes import actions as freezes
+from micro_projects.execution.funds.freezes import actions as freeze_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
+from support.concurrency import run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -111,7 +111,7 @@ def test_payment_marked_unpaid_can_be_reordered(bank: Bank) -> None:
         left = order_actions.take_file(finance, bank.place, order, "csv", now)
     assert [transfer.code for transfer in left.transfers] == [f"{bank.code}-P2"]
     assert bank.ordered(1).total == Money.yuan(1_000)
-    assert list(checks.orders()) == []
+    assert list(integrity.orders()) == []
 
 
 def test_fully_rejected_order_is_closed(bank: Bank) -> None:
@@ -161,9 +161,9 @@ def test_freeze_blocks_existing_and_new_orders(bank: Bank) -> None:
     bank.advanced(1_000, 2_000).with_account().confirmed()
     order, cycle = bank.ordered(1), bank.cycle
     with begin_write() as now:
-        row = freezes.ask(bank.as_("district"), cycle, bank.project.subject, "court", "执保58号", now)
+        row = freeze_actions.ask(bank.as_("district"), cycle, bank.project.subject, "court", "执保58号", now)
     with begin_write() as now:
-        freezes.confirm(bank.as_("finance"), cycle, row, now)
+        freeze_actions.confirm(bank.as_("finance"), cycle, row, now)
     with refused("not_as_ordered"), begin_write() as now:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
     with refused("not_to_order"):
@@ -218,15 +218,15 @@ def test_order_task_inherits_release_deadline(bank: Bank) -> None:
     lift_freeze(bank, number)
     due = get_pending_step(bank, "release_payment").due_at
     Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
-    assert [task.due_at for task in desk_queries.to_order(bank.as_("finance"))] == [due]
+    assert [task.due_at for task in task_queries.to_order(bank.as_("finance"))] == [due]
 
 
 @pytest.mark.each_database
 def test_frozen_payment_has_no_order_task(bank: Bank) -> None:
     number = freeze_funds(bank.paid_advance())
-    assert desk_queries.to_order(bank.as_("finance")) == []
+    assert task_queries.to_order(bank.as_("finance")) == []
     lift_freeze(bank, number)
-    assert [task.size for task in desk_queries.to_order(bank.as_("finance"))] == [1]
+    assert [task.size for task in task_queries.to_order(bank.as_("finance"))] == [1]
 
 
 @pytest.mark.each_database
@@ -234,12 +234,12 @@ def test_frozen_payment_has_no_order_task(bank: Bank) -> None:
 def test_order_deadline_expiring_during_freeze_is_dropped(
     bank: Bank, before: int, during: int, kept: bool
 ) -> None:
-    (first,) = desk_queries.to_order(bank.paid_advance().as_("finance"))
+    (first,) = task_queries.to_order(bank.paid_advance().as_("finance"))
     bank.pass_days(before)
     number = freeze_funds(bank)
     bank.pass_days(during)
     lift_freeze(bank, number)
-    (again,) = desk_queries.to_order(bank.as_("finance"))
+    (again,) = task_queries.to_order(bank.as_("finance"))
     assert first.due_at is not None
     assert again.due_at == (first.due_at if kept else None)
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 import pytest
 from sqlalchemy import select
 
-from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
-from makers.pressing import PageNavigator
-from makers.projects import credit
-from makers.visits import Visits
+from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
+from builders.page_navigation import PageNavigator
+from builders.projects import credit
+from builders.visitors import Visits
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -4,23 +4,23 @@ from datetime import timedelta
 
 import pytest
 from execution.bank.test_repayments import import_lines, list_amounts_not_in_bank
+from execution.funds.test_income_reversals import reverse_latest_income
 from execution.funds.test_pledges import record_contribution, record_pledge
-from execution.funds.test_strikes import reverse_latest_income
-from execution.projects.test_advance_back import assert_bundle_verifies
+from execution.payments.test_returned_advance import assert_bundle_verifies
 
-from makers.bank import name
-from makers.project_pages import ProjectPages
-from makers.visits import Visits
-from micro_projects.execution.bank.vouchers import queries as vouchers
-from micro_projects.execution.funds import queries as ledger
+from builders.bank import name
+from builders.project_pages import ProjectPages
+from builders.visitors import Visits
+from micro_projects.execution.bank.vouchers import queries as voucher_queries
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.payments import reversal_actions
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.examined import findings
-from support.kept import cached_state
+from support.integrity_checks import findings
+from support.state_cache import cached_state
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -41,7 +41,7 @@ def raise_finding(bank, amount):
 
 def get_paid(bank):
     db.session.rollback()
-    return ledger.balance(bank.project.id, "paid")
+    return funds_queries.balance(bank.project.id, "paid")
 
 
 def test_finance_keeps_finding_task_after_contractor_answers(bank):
@@ -74,7 +74,7 @@ def test_recovery_instalments_are_booked_reconciled_and_reversible(bank, tmp_pat
     assert 1_000 not in list_amounts_not_in_bank(bank)
     now, year = bank.clock.now(), timedelta(days=365)
     assert Money.sum(
-        voucher.paid for voucher in vouchers.paid(bank.place.path, now - year, now + year)
+        voucher.paid for voucher in voucher_queries.paid(bank.place.path, now - year, now + year)
     ) == get_paid(bank)
     assert findings() == []
     assert_bundle_verifies(bank, tmp_path)
@@ -85,7 +85,7 @@ def test_recovered_money_cannot_also_be_reversed_or_reclaimed(bank, tmp_path):
     most = get_paid(bank) - Money.yuan(2_800)
     visits.presses("finance", url, "/recovery", 422, amount=(most + Money(1)).plain(), reference="HD-1")
     visits.presses("finance", url, "/recovery", amount=most.plain(), reference="HD-1")
-    payment = projects.payment(bank.project.id, 2)
+    payment = project_queries.payment(bank.project.id, 2)
     with pytest.raises(Refused, match="partly_recovered"), begin_write() as now:
         reversal_actions.propose_reversal(
             bank.as_("finance"), bank.project, payment, "mistake", "付错了", now

@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.bank import Bank, Entry, csv_of, refused
-from makers.pressing import PageNavigator
-from makers.visits import Visits
+from builders.bank import Bank, Entry, csv_of, refused
+from builders.page_navigation import PageNavigator
+from builders.visitors import Visits
 from micro_projects.community.people.models import PersonKey
-from micro_projects.cycles import queries as cycles
-from micro_projects.execution.bank import desk_queries, queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.execution.bank import queries, task_queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import AccountDetails
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.orders import payment_queries as order_payments
-from micro_projects.execution.bank.statements import explain_actions, line_words, match_actions
+from micro_projects.execution.bank.orders import payment_queries
+from micro_projects.execution.bank.statements import explain_actions, line_display, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
@@ -27,11 +27,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.transactions import begin_write
-from support import examined
-from support.desks import find_task_lines
-from support.kept import cached_state
+from support import integrity_checks
 from support.notifications import count_notifications
 from support.people import People
+from support.state_cache import cached_state
+from support.task_lists import find_task_lines
 from support.terms import takes_office
 
 if TYPE_CHECKING:
@@ -90,10 +90,10 @@ def test_refund_is_ordered_to_confirmed_account_and_matched(owing: Bank) -> None
         order_actions.send_order(finance, owing.place, order, now)
     assert (transfer.to.name, transfer.to.number, transfer.code) == (PHARMACY, NUMBER, line.code)
 
-    cycle = cycles.by_id(owing.cycle_id)
+    cycle = cycle_queries.by_id(owing.cycle_id)
     assert "refund" in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
     owing.imported(csv_of([Entry(owing.today(), Money.yuan(-400), text=line.code)], Money.yuan(9_000)))
-    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
+    (refund_status,) = payment_queries.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on == owing.today()
     assert "refund" not in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
 
@@ -108,14 +108,14 @@ def test_reentered_refund_account_passes_integrity_checks(owing: Bank) -> None:
     enter_refund_account(owing, number="6222000000001234568")
     enter_refund_account(owing)
     confirm_refund_account(owing)
-    assert examined.findings() == []
+    assert integrity_checks.findings() == []
 
 
 def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     """¥400 went out, came back, and go out again: the ledger knows one movement of ¥400, the bank shows three."""
     enter_refund_account(owing)
     confirm_refund_account(owing)
-    finance, cycle = owing.as_("finance"), cycles.by_id(owing.cycle_id)
+    finance, cycle = owing.as_("finance"), cycle_queries.by_id(owing.cycle_id)
     (line,) = queries.to_order(owing.place.path)
 
     def send_order() -> None:
@@ -132,7 +132,7 @@ def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     send_order()
     import_line(-400, 9_000, "1")
     back = import_line(400, 8_600, "2", f"退汇{line.code}")
-    (description,) = line_words.prepare_lines(
+    (description,) = line_display.prepare_lines(
         owing.place.path, statement_queries.undecided(owing.account.id), clear=False
     )
     assert (description.state, description.what) == (
@@ -149,7 +149,7 @@ def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     assert {difference.ground for difference in compared.explained} == {"sent_back"}
     send_order()
     import_line(-400, 9_000, "3")
-    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
+    (refund_status,) = payment_queries.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on == owing.today()
     assert "refund" not in {difference.act for difference in difference_queries.comparison(cycle).not_in_bank}
 
@@ -184,13 +184,13 @@ def test_returned_refund_is_repaid_over_http(owing: Bank, client: Client) -> Non
 def test_line_with_different_amount_does_not_match_refund(owing: Bank) -> None:
     (line,) = queries.to_order(owing.place.path)
     came = owing.imported(csv_of([Entry(owing.today(), Money.yuan(-399), text=line.code)], Money.yuan(9_000)))
-    (description,) = line_words.prepare_lines(
+    (description,) = line_display.prepare_lines(
         owing.place.path, statement_queries.lines_of(came.id), clear=False
     )
     assert "账上记的是¥400.00，银行是¥399.00" in description.what
-    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
+    (refund_status,) = payment_queries.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on is None
-    compared = difference_queries.comparison(cycles.by_id(owing.cycle_id))
+    compared = difference_queries.comparison(cycle_queries.by_id(owing.cycle_id))
     assert [difference.amount for difference in compared.not_in_ledger] == [Money.yuan(-399)]
 
 
@@ -210,7 +210,7 @@ def test_refund_account_is_requested_again_after_submitter_is_erased(owing: Bank
     with begin_write():
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
     assert [refund.is_ready for refund in queries.to_order(owing.place.path)] == [False]
-    assert [task.name for task in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
+    assert [task.name for task in task_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
 
 
 def test_refund_return_is_accepted_for_order_not_marked_sent(owing: Bank, client: Client) -> None:

@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 import pytest
 from execution.bank import test_refunds
+from execution.funds.test_income_reversals import reverse_latest_income, submit_reversal_step
 from execution.funds.test_pledges import record_contribution, record_pledge
-from execution.funds.test_strikes import reverse_latest_income, submit_reversal_step
-from execution.projects.test_advance_back import assert_bundle_verifies, findings
+from execution.payments.test_returned_advance import assert_bundle_verifies, findings
 
-from makers.bank import Bank, Entry, csv_of, name
-from makers.project_pages import ProjectPages
-from makers.projects import link_to_bidder
-from makers.visits import Visits
-from micro_projects.execution.bank import checks, queries
+from builders.bank import Bank, Entry, csv_of, name
+from builders.project_pages import ProjectPages
+from builders.projects import link_to_bidder
+from builders.visitors import Visits
+from micro_projects.execution.bank import integrity, queries
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import SideTotals, sums
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -29,8 +29,8 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
-from support.kept import cached_state
 from support.plain_sql import assert_sql_rejected, sql
+from support.state_cache import cached_state
 from support.terms import takes_office
 
 if TYPE_CHECKING:
@@ -101,7 +101,7 @@ def test_repayment_matches_one_line_and_contributor_shares_are_refunded(
     assert (compared.bank.received, compared.bank.paid) == (Money.yuan(2_800), Money.yuan(280))
     assert (compared.not_in_ledger, {2_800, *shares} & set(list_amounts_not_in_bank(bank))) == ([], set())
     assert refund_bank_statuses(bank.project.id)[-1].booked_on == bank.today()
-    assert (findings(), list(checks.matches())) == ([], [])
+    assert (findings(), list(integrity.matches())) == ([], [])
     assert_bundle_verifies(bank, tmp_path)
 
 
@@ -137,14 +137,14 @@ def reconciliation_totals(bank: Bank) -> tuple[int, int, int]:
     db.session.rollback()
     compared = comparison(bank.cycle)
     back = sums(compared.explained).get((SENT_BACK, False), SideTotals(ZERO, ZERO))
-    assert (back.paid, [*checks.matches(), *checks.orders()]) == (back.received, [])
+    assert (back.paid, [*integrity.matches(), *integrity.orders()]) == (back.received, [])
     return compared.bank.paid.fen // 100, back.paid.fen // 100, len(compared.not_in_ledger)
 
 
 def test_order_with_contributor_share_matches_batch_line(bank: Bank) -> None:
     pay_refunds_in_one_line(bank)
     assert [refund.booked_on for refund in refund_bank_statuses(bank.project.id)] == [bank.today()] * 2
-    assert list(checks.matches()) == []
+    assert list(integrity.matches()) == []
 
 
 @pytest.mark.each_database
@@ -217,7 +217,7 @@ def test_database_rejects_partial_repayment_or_incoming_share_match(bank: Bank) 
         assert_sql_rejected("bank_match_equal", MATCH, act="reclaim", posted=posted, line=line)
     sql(MATCH, act="reclaim", posted=280, line=-280)
     sql(MATCH, act="reclaim", posted=2_520, line=2_800)
-    assert list(checks.matches()) == []
+    assert list(integrity.matches()) == []
 
 
 @pytest.mark.each_database
@@ -229,7 +229,7 @@ def test_legacy_match_of_public_share_stays_valid_until_undone(bank: Bank, datab
     sql(MATCH, act="reclaim", posted=2_520, line=2_520)
     db.session.close()
     migrations.upgrade(db.engine)
-    assert (comparison(bank.cycle).bank.received, list(checks.matches())) == (Money.yuan(2_520), [])
+    assert (comparison(bank.cycle).bank.received, list(integrity.matches())) == (Money.yuan(2_520), [])
     with begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
         match_actions.undo_match(bank.as_("finance"), bank.place, line, "少了一份", now)

@@ -8,9 +8,9 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from makers.bank import Entry, csv_of
-from makers.visits import Visits
-from micro_projects.community.journal.models import AuditEntry
+from builders.bank import Entry, csv_of
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.rules import find_months_above
 from micro_projects.execution.bank.statements import queries as statement_queries

@@ -9,15 +9,14 @@ from typing import TYPE_CHECKING
 import pytest
 from sqlalchemy import select
 
-from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
-from makers.visits import Visits
-from micro_projects.community.letters.models import Notification
+from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
+from builders.visitors import Visits
+from micro_projects.community.inbox.models import Notification
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine, PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import file as statement_file
-from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import match_actions, upload_parsing
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -190,8 +189,8 @@ def test_statement_can_be_reimported_with_corrected_balances(bank: Bank, client:
 
     assert [has_gap(opening) for opening in (1_000, 100, 1_000, 100)] == [True, False, True, False]
     assert undecided(bank) == [Money.yuan(-1), Money.yuan(-5)]
-    read = statement_file.read(file, bank.today(), Money.yuan(100), Money.yuan(95))
-    ready = statement_file.prepare(bank.account, file, read.statements)
+    read = upload_parsing.read(file, bank.today(), Money.yuan(100), Money.yuan(95))
+    ready = upload_parsing.prepare(bank.account, file, read.statements)
     with refused("known_statement"), begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
 
@@ -247,10 +246,10 @@ def test_file_of_daily_statements_imports_each_line_once(bank: Bank) -> None:
     read = [
         statement
         for data in files
-        for statement in statement_file.read(data, bank.today(), None, None).statements
+        for statement in upload_parsing.read(data, bank.today(), None, None).statements
     ]
     ready, by, place, account = (
-        statement_file.prepare(bank.account, b"", read),
+        upload_parsing.prepare(bank.account, b"", read),
         bank.as_("finance"),
         bank.place,
         bank.account,
@@ -268,10 +267,10 @@ def test_file_of_daily_statements_skips_imported_days(bank: Bank) -> None:
     bank.with_account()
     days = [Entry(bank.today() - timedelta(days=3 - n), Money.yuan(n), "某公司") for n in (1, 2, 3)]
     files = [csv_of([entry], OPENING) for entry in days]
-    read = [statement_file.read(data, bank.today(), None, None).statements[0] for data in files]
+    read = [upload_parsing.read(data, bank.today(), None, None).statements[0] for data in files]
 
     def import_days(file: bytes, since: int, until: int) -> int:
-        ready = statement_file.prepare(bank.account, file, read[since:until])
+        ready = upload_parsing.prepare(bank.account, file, read[since:until])
         with begin_write() as now:
             given = (bank.as_("finance"), bank.place, bank.account, ready, now)
             return statement_actions.import_statement(*given).number
@@ -334,14 +333,14 @@ def test_line_first_imported_without_counterparty_is_not_duplicated(
     bank.paid_advance()
     day = bank.today()
     first_csv = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
-    read = statement_file.read(first_csv.encode(), day, None, None, {"收(付)方账号": "", **told})
-    ready = statement_file.prepare(bank.account, first_csv.encode(), read.statements)
+    read = upload_parsing.read(first_csv.encode(), day, None, None, {"收(付)方账号": "", **told})
+    ready = upload_parsing.prepare(bank.account, first_csv.encode(), read.statements)
     with begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
     both = f"{first_csv}{OWN},{day},25,,950,供电局,75590001\n".encode()
     assert (
-        statement_file.count_imported_lines(
-            bank.account, statement_file.read(both, day, None, None).statements
+        upload_parsing.count_imported_lines(
+            bank.account, upload_parsing.read(both, day, None, None).statements
         )
         == 1
     )

@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 import pytest
 from sqlalchemy import select
 
-from makers.bank import Bank, Entry, csv_of
+from builders.bank import Bank, Entry, csv_of
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.extensions import db

@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from datetime import timedelta
 
 import pytest
-from execution.bank.test_paid_once import (
+from execution.bank.test_double_payment_prevention import (
     get_movement_key,
     import_lines_separately,
     mark_unpaid,
@@ -21,16 +21,16 @@ from execution.bank.test_repayments import (
     refunds_to_order,
     submit_line_decision,
 )
+from execution.funds.test_income_reversals import reverse_latest_income
 from execution.funds.test_pledges import record_contribution, record_pledge
-from execution.funds.test_strikes import reverse_latest_income
 
-from makers.bank import OWN, Bank, Entry, csv_of, name, refused
-from makers.project_pages import ProjectPages
-from makers.projects import link_to_bidder
-from makers.visits import Visits
+from builders.bank import OWN, Bank, Entry, csv_of, name, refused
+from builders.project_pages import ProjectPages
+from builders.projects import link_to_bidder
+from builders.visitors import Visits
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import AccountDetails
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import UnpostedLine
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -38,7 +38,7 @@ from micro_projects.execution.bank.orders import receipt_actions
 from micro_projects.execution.bank.rules import SENT_BACK, SHOWN_WITHIN, STRUCK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
@@ -129,7 +129,7 @@ def test_unidentified_credit_allowing_second_refund_raises_audit_flag(bank: Bank
 
 def confirm_receipt(bank: Bank) -> None:
     with begin_write() as now:
-        payment = projects.payment(bank.project.id, 1)
+        payment = project_queries.payment(bank.project.id, 1)
         receipt_actions.confirm_receipt(bank.as_("contractor1"), bank.project, payment, now)
 
 

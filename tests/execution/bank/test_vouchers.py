@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 import openpyxl
 import pytest
 
-from makers.bank import Bank, name
-from makers.project_pages import ProjectPages
-from micro_projects.execution.bank.vouchers.register import build_row
-from micro_projects.execution.invoices import queries as invoices
+from builders.bank import Bank, name
+from builders.project_pages import ProjectPages
+from micro_projects.execution.bank.vouchers.invoice_register import build_row
+from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.kernel.money import Money
 from support.people import People
 from support.plain_sql import assert_sql_rejected
@@ -159,7 +159,7 @@ def test_invoice_date_and_tax_can_be_corrected_after_payment(bank: Bank) -> None
         "finance", correct, issued_on=bank.today().isoformat(), tax="233", reason="多打了一个零"
     )
     assert [phrase for phrase in ("¥233.00", "多打了一个零", "税额¥2,330.00") if phrase not in page] == []
-    (invoice,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
+    (invoice,) = invoice_queries.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
     cells = build_row(invoice, "")
     assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))
     columns = "payment_id, issued_on, reason, by_id, at"

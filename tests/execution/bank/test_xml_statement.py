@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from micro_projects.execution.bank.statements import xml as xml_statement
-from micro_projects.execution.bank.statements import xml_reading
+from micro_projects.execution.bank.statements import xml as statement_xml
+from micro_projects.execution.bank.statements import xml_parser
 from micro_projects.execution.bank.statements.rules import Statement
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -39,7 +39,7 @@ def entry(amount: str = "4000.00", way: str = "DBIT", status: str = OLD, more: s
 
 
 def parse_single_statement(data: bytes) -> Statement:
-    read = xml_statement.read(data)
+    read = statement_xml.read(data)
     assert read.faults == ()
     (statement,) = read.statements
     return statement
@@ -47,7 +47,7 @@ def parse_single_statement(data: bytes) -> Statement:
 
 def get_refusal_code(data: bytes) -> str:
     with pytest.raises(Refused) as refusal:
-        xml_statement.read(data)
+        statement_xml.read(data)
     return refusal.value.refusal.code
 
 
@@ -89,13 +89,13 @@ def test_entry_with_return_info_is_marked_returned() -> None:
 
 @pytest.mark.parametrize("amount", ["4000.001", "NaN", "-4000", "1e99", "1e999999", "", "4,000.00"])
 def test_invalid_amount_is_reported_with_line_number(amount: str) -> None:
-    (fault,) = xml_statement.read(camt(entry(amount))).faults
-    assert fault.why == xml_statement.BAD_AMOUNT
+    (fault,) = statement_xml.read(camt(entry(amount))).faults
+    assert fault.why == statement_xml.BAD_AMOUNT
     assert fault.line > 3
 
 
 def test_foreign_currency_is_reported_as_error() -> None:
-    assert xml_statement.read(camt(entry().replace("CNY", "USD"))).faults
+    assert statement_xml.read(camt(entry().replace("CNY", "USD"))).faults
 
 
 def test_unbalanced_statement_is_rejected() -> None:
@@ -136,7 +136,7 @@ LAUGHS = (
         (b"<Document><BkToCstmrStmt/></Document>", "not_camt"),
         (camt().replace(b"Stmt>", b"Other>"), "not_camt"),
         (camt("<Ntry ></Ntry>" * 50_001), "too_many_rows"),
-        (camt("<a/>" * xml_reading.MOST), "file_too_big"),
+        (camt("<a/>" * xml_parser.MOST), "file_too_big"),
     ],
 )
 def test_malicious_or_malformed_xml_is_rejected(data: bytes, code: str) -> None:
@@ -144,15 +144,15 @@ def test_malicious_or_malformed_xml_is_rejected(data: bytes, code: str) -> None:
 
 
 def test_deeply_nested_xml_is_rejected() -> None:
-    deep = b"<a>" * (xml_reading.DEEPEST + 1) + b"</a>" * (xml_reading.DEEPEST + 1)
+    deep = b"<a>" * (xml_parser.DEEPEST + 1) + b"</a>" * (xml_parser.DEEPEST + 1)
     with pytest.raises(Refused, match="not_xml"):
-        xml_reading.parse(deep)
+        xml_parser.parse(deep)
 
 
 @pytest.mark.parametrize("day", ["2026-03-31", "2026-03-05"])
 def test_year_9999_date_is_reported_as_invalid(day: str) -> None:
-    read = xml_statement.read(camt(entry()).replace(day.encode(), b"9999-12-31"))
-    assert xml_statement.BAD_DATE in [fault.why for fault in read.faults]
+    read = statement_xml.read(camt(entry()).replace(day.encode(), b"9999-12-31"))
+    assert statement_xml.BAD_DATE in [fault.why for fault in read.faults]
 
 
 def test_statement_period_is_extended_back_to_first_line() -> None:
@@ -169,13 +169,13 @@ def test_placeholder_start_date_is_ignored(day: str) -> None:
 
 
 def test_zero_amount_entry_is_skipped_with_note() -> None:
-    read = xml_statement.read(camt(entry(), entry("0.00")))
+    read = statement_xml.read(camt(entry(), entry("0.00")))
     assert [line.amount for line in read.statements[0].lines] == [Money.yuan(-4_000)]
     assert [note.facts for note in read.notes] == [{"rows": "5"}]
 
 
 @pytest.mark.parametrize("version", ["09", "13"])
 def test_newer_versions_read_like_version_8(version):
-    assert xml_statement.read(camt(entry(), version=version)) == xml_statement.read(
+    assert statement_xml.read(camt(entry(), version=version)) == statement_xml.read(
         camt(entry(), version="08")
     )

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import sqlalchemy as sa
 
-from makers import cycles as cycle_makers
-from makers.projects import Works
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Ruleset
+from builders import cycles as cycle_makers
+from builders.projects import Works
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.rules import MACHINE
-from micro_projects.disclosure.log import standing
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
-from micro_projects.execution.funds import checks, queries
+from micro_projects.execution.funds import integrity, queries
 from micro_projects.execution.funds.statement import closing_actions, closing_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -45,7 +45,7 @@ def carrying(inside: Flask, clock: ManualClock, founded: Founded) -> int:
 
 def end_year(founded: Founded, cycle_id: int, clock: ManualClock) -> None:
     with begin_write() as now:
-        closing_actions.end_year(cycles.by_id(cycle_id), founded.actor("officer", now), now)
+        closing_actions.end_year(cycle_queries.by_id(cycle_id), founded.actor("officer", now), now)
 
 
 def open_later_cycle(founded: Founded, clock: ManualClock, year: int = 2027) -> int:
@@ -75,9 +75,9 @@ class TestCarryOver:
     def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
         clock.forward(timedelta(days=365))
         with begin_write() as now:
-            cycle = cycles.by_id(carrying)
+            cycle = cycle_queries.by_id(carrying)
             apply_transition(cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
-            standing.cycle_ended(cycle, CLOCK_ACTOR, now)
+            event_listeners.cycle_ended(cycle, CLOCK_ACTOR, now)
         assert "按实施细则的比例结转下年" in client.get("/log/QH/entries").text
 
     def test_it_waits_for_the_next_year_to_open(
@@ -89,7 +89,7 @@ class TestCarryOver:
         after = open_later_cycle(founded, clock)
         assert queries.balance(after, "brought") == -self.QUARTER
         assert queries.balance(after, "pool") == Ruleset().round_budget() + self.QUARTER
-        assert closing_queries.pending_carry_overs(cycles.by_id(after).place_id, 2030) == []
+        assert closing_queries.pending_carry_overs(cycle_queries.by_id(after).place_id, 2030) == []
         assert load_latest_facts("money.bring")["carried_from"] == "FT-LH-2026"
 
     def test_it_comes_at_once_when_the_next_year_runs(
@@ -204,10 +204,10 @@ def test_doctor_reports_altered_carry_over_posting(
     """What was carried over came in whole: an account that says otherwise is named."""
     end_year(founded, carrying, clock)
     open_later_cycle(founded, clock)
-    assert list(checks.vouchers()) == []
+    assert list(integrity.vouchers()) == []
     db.session.rollback()
     for name in ("posting_no_update", "ledger_account_sum"):
         db.session.execute(sa.text(f"DROP TRIGGER {name}"))
     db.session.execute(sa.text("UPDATE posting SET amount = amount + 1 WHERE act = 'bring'"))
-    assert ["were brought forward" in finding.what for finding in checks.vouchers()] == [True]
+    assert ["were brought forward" in finding.what for finding in integrity.vouchers()] == [True]
     db.session.rollback()

@@ -7,20 +7,20 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.projects import Works
-from makers.visits import Visits
-from micro_projects.community.journal.models import SubjectRow
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.funds import queries
 from micro_projects.execution.funds.freezes import actions as freeze_actions
-from micro_projects.execution.funds.freezes import queries as freezes
+from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
+from support.concurrency import run_concurrently
 from support.founded import PASSWORD
 from support.plain_sql import assert_sql_rejected
 
@@ -39,7 +39,7 @@ def request_freeze(works: Works, owner: SubjectRow | None = None, order: str = O
 
 def run_freeze_action(works: Works, act_: str, number: int, by: str = "finance") -> None:
     with begin_write() as now:
-        row: MoneyFreeze = freezes.by_number(works.cycle_id, number).freeze
+        row: MoneyFreeze = freeze_queries.by_number(works.cycle_id, number).freeze
         getattr(freeze_actions, act_)(works.as_(by), works.cycle, row, now)
 
 
@@ -51,7 +51,7 @@ def freeze_funds(works: Works, owner: SubjectRow | None = None) -> int:
 
 def lift_freeze(works: Works, number: int) -> None:
     with begin_write() as now:
-        row = freezes.by_number(works.cycle_id, number).freeze
+        row = freeze_queries.by_number(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
     run_freeze_action(works, "thaw", number)
 
@@ -67,7 +67,7 @@ def test_project_freeze_blocks_payment_until_lifted(works: Works) -> None:
     payment_number = works.requested("advance", 1_000)
 
     def list_unmet_conditions() -> list[str]:
-        request = projects.payment(works.project.id, payment_number)
+        request = project_queries.payment(works.project.id, payment_number)
         conditions = payment_conditions.to_release(works.project, request, None, works.now)
         return [
             payment_conditions.format_condition(condition) for condition in conditions if not condition.met
@@ -79,7 +79,10 @@ def test_project_freeze_blocks_payment_until_lifted(works: Works) -> None:
     assert any(ORDER in message for message in list_unmet_conditions())
     with begin_write() as now:
         payment_actions.verify_payment(
-            works.as_("worker1"), works.project, projects.payment(works.project.id, payment_number), now
+            works.as_("worker1"),
+            works.project,
+            project_queries.payment(works.project.id, payment_number),
+            now,
         )
     assert get_refusal_code(lambda: release(works, payment_number)) == "payment_blocked"
     lift_freeze(works, number)
@@ -89,7 +92,7 @@ def test_project_freeze_blocks_payment_until_lifted(works: Works) -> None:
 
 def release(works: Works, which: int) -> None:
     with begin_write() as now:
-        request = projects.payment(works.project.id, which)
+        request = project_queries.payment(works.project.id, which)
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
 
 
@@ -164,7 +167,7 @@ def test_database_blocks_frozen_postings_and_freeze_tampering(works: Works) -> N
     assert_sql_rejected("money_freeze_fixed", "UPDATE money_freeze SET document = 'x'")
     assert_sql_rejected("money_freeze_no_delete", "DELETE FROM money_freeze")
     with begin_write() as now:
-        row = freezes.by_number(works.cycle_id, number).freeze
+        row = freeze_queries.by_number(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
     assert_sql_rejected(
         "thawed_by_two", "UPDATE money_freeze SET state = 'thawed', thawed_by = thaw_asked_by"

@@ -9,20 +9,20 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from makers.projects import Works
-from micro_projects.community.journal import actions as journal
-from micro_projects.cycles.pack import Ruleset
+from builders.projects import Works
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.funds import actions, jobs, queries, rules
 from micro_projects.execution.funds.statement import closing_actions
-from micro_projects.execution.funds.statement.adding_up import add_up
+from micro_projects.execution.funds.statement.calculation import add_up
 from micro_projects.execution.funds.statement.closing_queries import flow_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server import scheduler
-from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import sql
@@ -38,10 +38,10 @@ def freeze_round(works: Works) -> SimpleNamespace:
     """A round that froze with the pack's whole budget."""
     with begin_write() as now:
         community = works.founded.place()
-        subject = journal.new_subject("round", "R1", community.id, community.path, works.cycle_id)
+        subject = audit_trail.new_subject("round", "R1", community.id, community.path, works.cycle_id)
         budget = works.cycle.pack.round_budget()
         round_ = SimpleNamespace(subject=subject, budget=budget, keepers=False, resolve_by="residents")
-        voting_hooks.round_frozen.emit(round_, works.as_("moderator"), now)
+        voting_hookspecs.round_frozen.emit(round_, works.as_("moderator"), now)
     return round_
 
 
@@ -63,7 +63,7 @@ def test_freezing_round_reserves_budget_and_voiding_releases_it(works: Works) ->
     assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget()
     assert queries.balance(works.cycle_id, "pool") == Money(0)
     with begin_write() as now:
-        voting_hooks.round_voided.emit(round_, works.as_("moderator"), now)
+        voting_hookspecs.round_voided.emit(round_, works.as_("moderator"), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
     assert queries.balance(works.cycle_id, "pool") == Ruleset().round_budget()
 

@@ -9,18 +9,18 @@ import sqlalchemy as sa
 from hypothesis import given
 from hypothesis import strategies as st
 
-from makers.projects import Works
-from micro_projects.execution import checks as project_checks
-from micro_projects.execution.ending import termination_actions
-from micro_projects.execution.funds import checks, queries, rules
+from builders.projects import Works
+from micro_projects.execution import integrity as execution_integrity
+from micro_projects.execution.funds import integrity, queries, rules
 from micro_projects.execution.funds.pledges import actions as pledge_actions
-from micro_projects.execution.funds.pledges import queries as pledges
+from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.funds.pledges.actions import Terms
+from micro_projects.execution.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
+from support.concurrency import run_concurrently
 from support.founded import PASSWORD
 from support.plain_sql import assert_sql_rejected
 
@@ -68,7 +68,7 @@ def record_contribution(works: Works, number: int, yuan: int) -> None:
 
 def get_pledge_balances(works: Works) -> dict[int, int]:
     """What of each pledge is in the project, in fen."""
-    return {p.pledge.number: p.balance.fen for p in pledges.of_project(works.project.id)}
+    return {p.pledge.number: p.balance.fen for p in pledge_queries.of_project(works.project.id)}
 
 
 def get_refusal_code(work: object) -> str:
@@ -99,7 +99,10 @@ class TestPledges:
         assert get_pledge_balances(works) == {first: 355_555 - 133_333, second: 177_778 - 66_667}
         assert queries.balance(works.cycle_id, "pool") - pool == Money(733_333 + 400_000)
         assert queries.reconcile() == []
-        found = [f.what for f in (*(f for check in checks.CHECKS for f in check()), *project_checks.money())]
+        found = [
+            f.what
+            for f in (*(f for check in integrity.CHECKS for f in check()), *execution_integrity.money())
+        ]
         assert found == []
 
     def test_a_contract_may_cost_more_than_the_public_pays(self, works: Works) -> None:
@@ -107,7 +110,7 @@ class TestPledges:
         record_contribution(works, record_pledge(works, 3_000), 3_000)
         works.awarded().contracted(amount=20_000, advance=4_000)
         assert queries.balance(works.project.id, "contracted") == Money.yuan(20_000)
-        assert [f.what for f in project_checks.money()] == []
+        assert [f.what for f in execution_integrity.money()] == []
 
     def test_terminated_before_the_contract_all_of_it_goes_back(self, works: Works) -> None:
         works.born().registered().procuring()

@@ -8,32 +8,32 @@ import pytest
 from sqlalchemy.exc import DBAPIError
 from verification.verifying.conftest import run_verifier
 
-from makers import conditions, cycles, resolving
-from makers.batches import open_batch, propose
-from makers.council import Council
-from makers.projects import Works
-from makers.proposals import TEXT
-from makers.visits import Visits
+from builders import conditions, cycles, resolving
+from builders.batches import open_batch, propose
+from builders.council import Council
+from builders.projects import Works
+from builders.proposals import TEXT
+from builders.visitors import Visits
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import actions, hooks, project_actions
-from micro_projects.execution.funds.freezes import actions as freezes
+from micro_projects.execution.funds.freezes import actions as freeze_actions
 from micro_projects.execution.funds.year.queries import find_available, get_last_posting, load_year_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood.indicators import queries as indicators
-from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.screening import actions as screening
+from micro_projects.neighbourhood.indicators import queries as indicator_queries
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
-from support.examined import findings
+from support.concurrency import run_concurrently
+from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 RULESET = Ruleset(pool=100_000_00, caps=dict.fromkeys(Ruleset().caps, 90_000_00), resolve_by="council")
@@ -85,7 +85,7 @@ def test_concurrent_batch_approvals_cannot_overspend_budget(first):
 
     def fund(proposal_id):
         with begin_write() as now:
-            proposal_hooks.proposal_approved.emit(proposals.by_id(proposal_id), officer, now)
+            proposal_hookspecs.proposal_approved.emit(proposal_queries.by_id(proposal_id), officer, now)
 
     db.session.rollback()
     results = run_concurrently(first.app, [partial(fund, draft_id) for draft_id in reversed(ids)])
@@ -145,8 +145,8 @@ def test_freeze_blocks_transfers_between_batches(first, frozen):
     second = open_batch(first)
     cycle = first.cycle if frozen == "giver" else second.cycle
     with begin_write() as now:
-        order = freezes.ask(first.as_("district"), cycle, cycle.subject, "court", "裁定1号", now)
-        freezes.confirm(first.as_("finance"), cycle, order, now)
+        order = freeze_actions.ask(first.as_("district"), cycle, cycle.subject, "court", "裁定1号", now)
+        freeze_actions.confirm(first.as_("finance"), cycle, order, now)
     before = get_last_posting(first.cycle_id).id
     for act, account in (("reserve", "pool"), ("overshoot", "urgent_reserve")):
         with pytest.raises(Refused, match="not_enough_money" if frozen == "giver" else "money_frozen"):
@@ -157,8 +157,10 @@ def test_freeze_blocks_transfers_between_batches(first, frozen):
 def test_first_batch_freeze_is_labelled_as_batch_not_year(first, client):
     open_batch(first)
     with begin_write() as now:
-        order = freezes.ask(first.as_("district"), first.cycle, first.cycle.subject, "court", "裁定1号", now)
-        freezes.confirm(first.as_("finance"), first.cycle, order, now)
+        order = freeze_actions.ask(
+            first.as_("district"), first.cycle, first.cycle.subject, "court", "裁定1号", now
+        )
+        freeze_actions.confirm(first.as_("finance"), first.cycle, order, now)
     assert "第1批的全部资金（其他批次要分别冻结）" in client.get("/c/FT-LH/2026/money/freezes/1").text
     assert "这一批的钱被冻结" in client.get("/c/FT-LH/2026/money").text
 
@@ -184,7 +186,7 @@ def bring_to_ballot(first, *costs):
             first.pass_days(15)
         both.append(propose(first, costing(cost), seconds=5))
         with begin_write() as now:
-            screening.screen(first.as_("officer"), both[-1], True, None, "要件齐备。", now)
+            screening_actions.screen(first.as_("officer"), both[-1], True, None, "要件齐备。", now)
     for _ in range(3):
         first.pass_days(18)
     with begin_write() as now:
@@ -221,7 +223,7 @@ def test_reports_bundles_and_pages_agree_when_two_batches_spend_budget(first, tm
     assert [proposal.state for proposal in both] == ["on_ballot"] * 2
     approve(first, *both)
     assert load_year_totals(first.cycle.place_id, 2026).committed == Money.yuan(90_000)
-    (year,) = indicators.of_year(2026)
+    (year,) = indicator_queries.of_year(2026)
     assert [year.figures.counts[name] for name in ("total", "approved")] == [100_000_00, 2]
     assert [row["code"] for row in resolving.read_open_data_table("projects.csv", "2026B2")] == [
         "FT-LH-2026B2-001"

@@ -8,24 +8,24 @@ from typing import TYPE_CHECKING
 import pytest
 import sqlalchemy as sa
 
-from makers.projects import Works
-from makers.visits import Visits
-from micro_projects.community.journal.actions import apply_transition
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places.queries import place
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.desk import list_tasks
+from micro_projects.execution.funds.tasks import list_tasks
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
-from micro_projects.execution.funds.top_ups import queries as top_ups
+from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
+from support.concurrency import run_concurrently
 from support.founded import PASSWORD
 from support.plain_sql import assert_sql_rejected
 
@@ -44,7 +44,9 @@ def record_top_up(works: Works, by: str = "district", document: str = DOCUMENT) 
 
 def confirm(works: Works, number: int, by: str = "finance") -> None:
     with begin_write() as now:
-        top_up_actions.confirm(works.as_(by), works.cycle, top_ups.by_number(works.cycle_id, number), now)
+        top_up_actions.confirm(
+            works.as_(by), works.cycle, top_up_queries.by_number(works.cycle_id, number), now
+        )
 
 
 def pool(works: Works) -> Money:
@@ -75,7 +77,7 @@ def test_top_up_rejects_same_office_confirmation_and_duplicate_document(works: W
     assert refusal.value.refusal.code == "document_known"
     with begin_write() as now:
         top_up_actions.decline(
-            works.as_("district"), works.cycle, top_ups.by_number(works.cycle_id, number), now
+            works.as_("district"), works.cycle, top_up_queries.by_number(works.cycle_id, number), now
         )
     again = record_top_up(works, "finance")
     confirm(works, again, "district")

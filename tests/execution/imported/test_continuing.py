@@ -6,15 +6,15 @@ from datetime import timedelta
 
 import pytest
 
-from makers.ledgers import RUNNING, import_rows
-from makers.projects import SUPERVISOR, Works, credit
-from makers.purchases import ProjectForms
+from builders.ledgers import RUNNING, import_rows
+from builders.projects import SUPERVISOR, Works, credit
+from builders.purchases import ProjectForms
 from micro_projects.community.people.actions import keep_secret
-from micro_projects.cycles.pack import Ruleset
-from micro_projects.execution.budget import queries as budget
-from micro_projects.execution.firms.actions import register_contractor
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.milestones import actions as milestones
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.execution.budget_codes import queries as budget_code_queries
+from micro_projects.execution.contractors.actions import register_contractor
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -22,8 +22,8 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
-from support.examined import findings
 from support.founded import PASSWORD
+from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 DETAILS = {"name": "莲花曲艺社", "owner": "何社长", "address": "莲花路 9 号", "phone": "0000-3000009"}
@@ -71,13 +71,13 @@ def assert_records_and_pages_valid(works, folder):
 @pytest.mark.each_database
 def test_imported_project_runs_to_settlement_after_second_person_confirms(works, client, tmp_path):
     import_rows(works.as_("officer"), RUNNING)
-    pool = ledger.balance(works.cycle_id, "pool")
+    pool = funds_queries.balance(works.cycle_id, "pool")
     assert URL in sign_in(works, "finance").get("/desk").text
     assert confirm(works, "officer").status_code == 403
     assert confirm(works, signed_on="2026-12-01").status_code == 422
     assert confirm(works, retention="3").status_code == 303
     assert confirm(works).status_code == 409
-    assert (works.project.state, ledger.balance(works.cycle_id, "pool")) == ("executing", pool)
+    assert (works.project.state, funds_queries.balance(works.cycle_id, "pool")) == ("executing", pool)
     assert CODE in sign_in(works, "resident05").get("/desk").text  # the call for supervisors
     assert_records_and_pages_valid(works, tmp_path)
 
@@ -86,7 +86,7 @@ def test_imported_project_runs_to_settlement_after_second_person_confirms(works,
     with pytest.raises(Refused):
         works.requested("milestone", 35_001, 1)
     works.paid("milestone", 35_000, 1).accepted().settled()
-    balances = ledger.balances(works.project.id)
+    balances = funds_queries.balances(works.project.id)
     assert (balances["paid"], balances["retention"]) == (Money.yuan(48_950), Money.yuan(1_050))
     assert "50,000" in client.get(f"/library/{CODE}").text
     works.evaluating().answered(0, 12).pass_days(40)
@@ -97,11 +97,11 @@ def test_imported_project_runs_to_settlement_after_second_person_confirms(works,
 
 def test_imported_project_without_contract_is_procured_from_current_budget(works, tmp_path):
     import_rows(CLOCK_ACTOR, "莲花社区,凉亭翻新,工程,18000,,,,2025.12.1,待采购")
-    pool = ledger.balance(works.cycle_id, "pool")
+    pool = funds_queries.balance(works.cycle_id, "pool")
     assert confirm(works).status_code == 403
     assert sign_in(works, "worker1").post(f"{URL}/vouch").status_code == 303
     assert confirm(works, source="budget").status_code == 303
-    assert ledger.balance(works.cycle_id, "pool") == pool - Money.yuan(18_000)
+    assert funds_queries.balance(works.cycle_id, "pool") == pool - Money.yuan(18_000)
     works.seat(SUPERVISOR)
     assert works.to_the_end().project.state == "settled"
     assert_records_and_pages_valid(works, tmp_path)
@@ -117,9 +117,9 @@ def test_prepaid_imported_contract_needs_unconflicted_verifier(works, tmp_path):
         register_contractor(works.as_("contractor1"), works.firm(1, phone="13900139000"), now)
     milestone = queries.milestone(works.project.id, 1)
     with pytest.raises(Refused, match="interest"), begin_write() as now:
-        milestones.verify(works.as_("worker2"), works.project, milestone, True, "", now)
+        milestone_actions.verify(works.as_("worker2"), works.project, milestone, True, "", now)
     with begin_write() as now:
-        milestones.verify(works.as_("worker1"), works.project, milestone, True, "", now)
+        milestone_actions.verify(works.as_("worker1"), works.project, milestone, True, "", now)
     assert works.accepted().settled().project.state == "settled"
     assert_records_and_pages_valid(works, tmp_path)
 
@@ -141,8 +141,10 @@ def test_imported_service_can_be_delivered_and_paid_on_paper(works, tmp_path):
     forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
     forms.submit("worker2", "/payments/1", action="/verify")
     forms.submit("finance", "/payments/1", action="/release")
-    assert ledger.balance(works.project.id, "paid") == Money.yuan(50_000)
-    assert [grant.amount for grant in budget.grants(works.project.path, ())] == [Money(Ruleset().pool)]
+    assert funds_queries.balance(works.project.id, "paid") == Money.yuan(50_000)
+    assert [grant.amount for grant in budget_code_queries.grants(works.project.path, ())] == [
+        Money(Ruleset().pool)
+    ]
     assert_records_and_pages_valid(works, tmp_path)
 
 
@@ -151,7 +153,7 @@ def test_an_imported_contractor_can_be_replaced(works, tmp_path):
     confirm(works, contractor=credit(1))
     works.seat(SUPERVISOR)
     works.replaced()
-    assert ledger.balance(works.project.id, "committed") == Money.yuan(35_000)
+    assert funds_queries.balance(works.project.id, "committed") == Money.yuan(35_000)
     assert [task.what for task in queries.list_open_tasks(works.project.id)] == ["procure"]
     assert_records_and_pages_valid(works, tmp_path)
     ProjectForms(works).submit("officer", "/procure", text="其余工作，只向一家询价。")

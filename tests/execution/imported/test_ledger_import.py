@@ -5,13 +5,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from makers.ledgers import FINISHED, HEADINGS, RUNNING, import_rows, write_ledger
+from builders.ledgers import FINISHED, HEADINGS, RUNNING, import_rows, write_ledger
 from micro_projects.demo.visitor import Page
 from micro_projects.execution.commands import projects
 from micro_projects.execution.imported import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from support.first_day import workbook
 from support.founded import PASSWORD
+from support.setup_workbooks import workbook
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
 URL = "/imported-projects"

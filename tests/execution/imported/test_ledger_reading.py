@@ -5,15 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from makers.ledgers import FINISHED, RUNNING, write_ledger
+from builders.ledgers import FINISHED, RUNNING, write_ledger
 from micro_projects.cli.validate_import import ValidationOptions, validate_file
-from micro_projects.execution.imported import reading
+from micro_projects.execution.imported import ledger_parser
 from micro_projects.kernel.money import Money
 from micro_projects.tables import Choices
 
 
 def read(*rows, values=None, **options):
-    return reading.read_ledger(write_ledger(*rows, **options), Choices(meanings=values or {}))
+    return ledger_parser.read_ledger(write_ledger(*rows, **options), Choices(meanings=values or {}))
 
 
 def test_ledger_with_merged_cells_is_previewed_in_yuan():
@@ -53,11 +53,11 @@ def test_small_amounts_without_unit_require_clarification():
 @pytest.mark.parametrize(
     ("row", "message"),
     [
-        (RUNNING.replace("15000", "55000"), reading.OVERPAID),
-        (RUNNING.replace("15000", "-15000"), reading.WRONG_AMOUNT),
-        (RUNNING.replace("2025.3.18", ""), reading.NO_YEAR),
-        (RUNNING.replace("有限公司", "13800138000"), reading.NOT_PUBLISHABLE),
-        (FINISHED, reading.REPEATED),
+        (RUNNING.replace("15000", "55000"), ledger_parser.OVERPAID),
+        (RUNNING.replace("15000", "-15000"), ledger_parser.WRONG_AMOUNT),
+        (RUNNING.replace("2025.3.18", ""), ledger_parser.NO_YEAR),
+        (RUNNING.replace("有限公司", "13800138000"), ledger_parser.NOT_PUBLISHABLE),
+        (FINISHED, ledger_parser.REPEATED),
     ],
 )
 def test_invalid_row_is_reported_with_line_number(row, message):
@@ -71,11 +71,11 @@ def test_inferred_values_and_wrong_total_produce_notes():
         ("莲花", "goods", 2025),
         ("莲花", "service", 2025),
     ]
-    assert {reading.KIND_GUESSED, reading.COMMUNITY_ABOVE, reading.TOTAL_DIFFERS} <= {
+    assert {ledger_parser.KIND_GUESSED, ledger_parser.COMMUNITY_ABOVE, ledger_parser.TOTAL_DIFFERS} <= {
         note.why for note in ledger.read.notes
     }
     assert [fault.why for fault in read("莲花,书法班,2000,进行中", headings=headings).read.faults] == [
-        reading.NO_PAID
+        ledger_parser.NO_PAID
     ]
 
 

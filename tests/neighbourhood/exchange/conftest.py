@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from makers.visits import Visits
+from builders.visitors import Visits
 from micro_projects.kernel.clock import ManualClock
 from support import proposing, year
 from support.databases import Databases

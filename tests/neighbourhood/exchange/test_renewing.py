@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from makers.visits import Visits
+from builders.visitors import Visits
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 

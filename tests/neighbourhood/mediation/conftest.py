@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from makers.visits import Visits
+from builders.visitors import Visits
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
@@ -20,7 +20,7 @@ OFFICES = {"resident02": "mediator", "moderator2": "mediator", "worker3": "couns
 
 def grant_roles(login: str, *roles: str, place: int) -> None:
     """Somebody takes offices."""
-    account = people.account(login)
+    account = people_queries.account(login)
     assert account is not None
     with begin_write() as now:
         since = now.astimezone(ZONE).date()

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from makers.proposals import Story
-from makers.visits import Visits
-from micro_projects.deliberation.discussion.opinions import queries as opinions
+from builders.proposals import Story
+from builders.visitors import Visits
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 
@@ -31,7 +31,7 @@ def test_counsel_can_give_only_legality_opinion_under_own_name(story: Story, fou
         visits.sends("moderator2", f"{page}/{kind}", 403, favourable="yes")
     visits.sends("worker2", f"{page}/legality", 403, favourable="yes")
     visits.sends("moderator2", f"{page}/legality", favourable="yes", capacity="officer", given_by="别人")
-    given = opinions.newest(proposal.id)["legality"].opinion
+    given = opinion_queries.newest(proposal.id)["legality"].opinion
     assert (given.capacity, given.given_by) == (
         "counsel",
         founded.actor("moderator2", story.clock.now()).name,

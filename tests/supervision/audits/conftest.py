@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.oversight import SupervisionScenario
+from builders.oversight import SupervisionScenario
 
 if TYPE_CHECKING:
     from flask import Flask

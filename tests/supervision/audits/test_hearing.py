@@ -6,12 +6,12 @@ from datetime import timedelta
 from io import BytesIO
 
 import pytest
-from supervision.audits.test_audit import open_test_audit, read_latest_log_part
+from supervision.audits.test_lifecycle import open_test_audit, read_latest_log_part
 
-from makers import outages
-from makers.oversight import SupervisionScenario
-from makers.pictures import picture
-from makers.visits import Visits
+from builders import outages
+from builders.oversight import SupervisionScenario
+from builders.pictures import picture
+from builders.visitors import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick

@@ -8,17 +8,17 @@ from io import BytesIO
 
 import pytest
 
-from makers.oversight import SupervisionScenario
-from makers.pictures import PDF, picture
+from builders.oversight import SupervisionScenario
+from builders.pictures import PDF, picture
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.preparing import prepare
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.files.uploads import prepare
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.queries import secret
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -63,11 +63,11 @@ def test_only_auditors_read_the_audit_pages(works: SupervisionScenario, client, 
     assert client.post("/audit/journal/1", data={"reason": "x"}).status_code == 403
 
 
-@pytest.mark.unhung
+@pytest.mark.not_posted
 def test_the_auditor_sees_flags_with_figures(works: SupervisionScenario, client) -> None:
     from dataclasses import replace
 
-    from makers.proposals import TEXT
+    from builders.proposals import TEXT
     from micro_projects.kernel.money import Money
 
     works.drawn()
@@ -110,7 +110,7 @@ def test_auditor_cannot_read_another_areas_flags_or_audit_trail(works: Supervisi
     assert client.post(f"/audit/journal/{row}", data={"reason": "x"}).status_code == 404
 
 
-@pytest.mark.unhung
+@pytest.mark.not_posted
 def test_truncated_dashboard_links_to_full_flag_list_and_subareas(
     works: SupervisionScenario, client, monkeypatch
 ) -> None:
@@ -129,7 +129,7 @@ def test_truncated_dashboard_links_to_full_flag_list_and_subareas(
 
 
 def test_nested_audited_areas_reduce_to_outermost_paths() -> None:
-    assert desk_reading.outermost(["Q/A/", "Q/A/1/", "Q/B/2/"]) == ["Q/A/", "Q/B/2/"]
+    assert audit_trail_queries.outermost(["Q/A/", "Q/A/1/", "Q/B/2/"]) == ["Q/A/", "Q/B/2/"]
 
 
 def test_audit_trail_page_is_filtered_within_query_budget(works: SupervisionScenario, client) -> None:
@@ -165,11 +165,11 @@ def test_unmasking_needs_a_reason_and_is_logged_and_publicly_counted(
     assert "先登记一项审计" in text(refused)
     assert name not in text(refused)
     open_audit_by_form(works, client)
-    before = desk_reading.unmasked("QH/").total
+    before = audit_trail_queries.unmasked("QH/").total
     answer = client.post(address, data={"reason": "核对抽签名单"})
     assert name in text(answer)
     assert "no-store" in answer.headers["Cache-Control"]
-    assert desk_reading.unmasked("QH/FT/FT-LH/").total == before + 1
+    assert audit_trail_queries.unmasked("QH/FT/FT-LH/").total == before + 1
     noted = db.session.scalars(db.select(AuditEntry).where(AuditEntry.act == "audit.unmask")).one()
     assert name not in noted.facts
     assert "核对抽签名单" not in noted.facts
@@ -193,11 +193,11 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(
     assert client.post(f"/audit/files/{token}", data={"reason": ""}).status_code == 422
     assert "先登记一项审计" in text(client.post(f"/audit/files/{token}", data={"reason": "核对报价"}))
     open_audit_by_form(works, client, "FT-LH")
-    assert desk_reading.unmasked("QH/").total == 0
+    assert audit_trail_queries.unmasked("QH/").total == 0
     sent = client.post(f"/audit/files/{token}", data={"reason": "核对报价"})
     assert sent.mimetype == "image/jpeg"
     paths = ("QH/", "QH/FT/FT-LH/", "QH/FT/FT-XX/")
-    assert [desk_reading.unmasked(path).total for path in paths] == [1, 1, 0]
+    assert [audit_trail_queries.unmasked(path).total for path in paths] == [1, 1, 0]
 
 
 def test_audited_staff_cannot_open_working_paper_attachments(works: SupervisionScenario, client) -> None:
@@ -225,7 +225,7 @@ def test_working_papers_link_to_their_attachments(works: SupervisionScenario, cl
     assert 'href="/files/' not in page
     on_record = re.findall(r'action="(/audit/files/[^"]+)"', page)
     assert client.post(on_record[1], data={"reason": "复核底稿"}).data == PDF
-    assert desk_reading.unmasked("QH/").total == 1
+    assert audit_trail_queries.unmasked("QH/").total == 1
 
 
 def test_auditor_of_another_area_cannot_read_working_papers(works: SupervisionScenario, client) -> None:
@@ -239,7 +239,7 @@ def test_auditor_of_another_area_cannot_read_working_papers(works: SupervisionSc
     assert "看了照片" in text(client.get(form))
     assert client.get(f"{address}/papers/new?sample=1&rank={10**30}").status_code in (200, 404)
     with begin_write() as now:
-        elsewhere = places.place("FT-XM")
+        elsewhere = place_queries.place("FT-XM")
         people_actions.add_role_holding(
             CLOCK_ACTOR, elsewhere.id, works.person("resident09"), "auditor", works.today(), None, now
         )

@@ -10,22 +10,22 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from makers.projects import Works, link_to_bidder
-from makers.visits import Visits
-from micro_projects.community.people import queries as people
+from builders.projects import Works, link_to_bidder
+from builders.visitors import Visits
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import remove_from_roll
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import answer_actions, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import Answers
-from micro_projects.supervision.evaluations.desk import list_tasks
+from micro_projects.supervision.evaluations.tasks import list_tasks
 from micro_projects.web.transactions import begin_write
-from support.crowd import run_concurrently
+from support.concurrency import run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Answers(solved=True, satisfaction=5)
@@ -159,9 +159,9 @@ def reenrol(works: Works, who: Actor) -> Actor:
     """Taken off the roll, and entered again."""
     with begin_write() as now:
         entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
-        remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "重复登记", now)
+        remove_from_roll(works.as_("worker1"), place_queries.by_id(entry.place_id), entry, "重复登记", now)
         enrol(entry.place_id, entry.grid_id, who.id, entry.household, now)
-        again = people.actor(who.id, now)
+        again = people_queries.actor(who.id, now)
     assert again is not None
     return again
 
@@ -188,9 +188,9 @@ def test_resident_removed_from_roll_gets_no_evaluation_task_or_call(works: Works
     who, *others = works.drawn()
     with begin_write() as now:
         entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
-        remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "迁出", now)
+        remove_from_roll(works.as_("worker1"), place_queries.by_id(entry.place_id), entry, "迁出", now)
         enrol(works.as_("neighbour01").rolls[0].place_id, None, who.id, "1栋101", now)
-        moved = people.actor(who.id, now)
+        moved = people_queries.actor(who.id, now)
     assert moved is not None
     assert list_tasks(moved, works.now) == []
     evaluation = queries.newest(works.project.id)

@@ -10,12 +10,12 @@ import pypdfium2
 import pytest
 import sqlalchemy as sa
 
-from makers.projects import Works
-from makers.visits import Visits
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.community.people import queries as people
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account, PersonSecret
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
 from support.founded import PASSWORD
@@ -129,7 +129,7 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
     figures = {row["project"]: row for row in csv.DictReader(io.StringIO(file))}
     assert [figures[few][key] for key in ("answers", "said_solved", "marks")] == ["9", "", ""]
     assert [figures[many][key] for key in ("answers", "said_solved", "marks")] == ["11", "8", "44"]
-    contractor = projects.contractor_of(works.as_("contractor1").id)
+    contractor = project_queries.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
     assert rate_queries.count_for_contractor(contractor.id) == (1, 1)
 
@@ -155,7 +155,7 @@ def test_call_refusal_explains_that_remaining_residents_have_no_phone(works: Wor
 def test_full_width_phone_number_finds_resident(works: Works) -> None:
     at, phone = (
         f"/projects/{works.evaluating().code}/evaluation/enter",
-        people.secret(works.drawn()[0].id, "phone"),
+        people_queries.secret(works.drawn()[0].id, "phone"),
     )
     wide = "".join(chr(ord(digit) + 0xFEE0) for digit in phone or "")
     worker = Visits(works.app, works.clock).browser("worker1")

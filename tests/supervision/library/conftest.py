@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.projects import Works, settled
+from builders.projects import Works, settled
 
 if TYPE_CHECKING:
     from flask import Flask

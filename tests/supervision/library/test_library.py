@@ -9,12 +9,12 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from makers.projects import Works
-from makers.proposals import TEXT
-from makers.visits import Visits
+from builders.projects import Works
+from builders.proposals import TEXT
+from builders.visitors import Visits
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.supervision.library import actions, queries
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.supervision.library.rules import Measure
@@ -102,12 +102,16 @@ def test_proposal_copied_from_library_links_to_its_source(works: Works, client: 
     answer = client.post(f"/library/{works.code}/copy")
     assert answer.status_code == 303
     assert "照着以前办过的项目写的" in text(client, answer.headers["Location"])
-    proposal = proposals.by_code(answer.headers["Location"].split("/")[-2])
-    draft = proposals.draft(proposal.id)
+    proposal = proposal_queries.by_code(answer.headers["Location"].split("/")[-2])
+    draft = proposal_queries.draft(proposal.id)
     assert (draft.title, draft.estimate) == (TEXT.title, Money.yuan(14_000))
     assert (draft.location, draft.beneficiaries) == ("", "")
     content = replace(
-        proposals.text_of(draft), location="五号楼", beneficiaries="住户", problem="没地方坐", wish="装座椅"
+        proposal_queries.text_of(draft),
+        location="五号楼",
+        beneficiaries="住户",
+        problem="没地方坐",
+        wish="装座椅",
     )
     data = {
         name: getattr(content, name)

@@ -7,17 +7,17 @@ from io import BytesIO
 
 import pytest
 
-from makers.oversight import SupervisionScenario
-from makers.pictures import picture
+from builders.oversight import SupervisionScenario
+from builders.pictures import picture
 from micro_projects.community.files import storage
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.findings import actions as findings
+from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
-from micro_projects.supervision.oversight.visits import actions as visits
+from micro_projects.supervision.oversight.visits import actions as visit_actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.leafing import read_all_pages
+from support.pagination import read_all_pages
 from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -215,7 +215,7 @@ def test_public_oversight_pages_use_constant_query_count(works: SupervisionScena
             works.found(text=f"第{n}处")
         works.answered(finding)
         with begin_write() as now:
-            findings.send_back(works.as_(works.seated()[0]), finding, "还没好", now)
+            finding_actions.send_back(works.as_(works.seated()[0]), finding, "还没好", now)
     assert max(counts[0]) <= 8
     assert counts[0] == counts[1]
 
@@ -224,7 +224,9 @@ def test_visit_pagination_reaches_every_visit(works: SupervisionScenario, client
     works.drawn()
     by = works.as_(works.seated()[0])
     with begin_write() as now:
-        codes = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
+        codes = [
+            visit_actions.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)
+        ]
     pages = read_all_pages(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
     assert [code for page in pages for code in page] == codes[::-1]
 

@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 from flask import current_app
 
-from micro_projects.disclosure.log import disclosing
-from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.log import writer
+from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
-from micro_projects.disclosure.signing import signer as signing
+from micro_projects.disclosure.signing import signer as signing_signer
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import merkle
@@ -111,7 +111,7 @@ def _assert_same_after_log_grows(data: bytes, founded) -> None:
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
     place = founded.place()
     with begin_write() as now:
-        disclosing.disclose(
+        writer.disclose(
             "deliberation.agenda_opinion",
             build_message("又一条"),
             place_id=place.id,
@@ -127,7 +127,7 @@ def _assert_same_after_log_grows(data: bytes, founded) -> None:
 
 def _sign() -> None:
     """The signer's turn."""
-    signing.sign_due(current_app._get_current_object())
+    signing_signer.sign_due(current_app._get_current_object())
     db.session.rollback()
 
 
@@ -153,10 +153,12 @@ def _assert_redaction_removes_text(founded, folder: Path, capsys) -> None:
     text = json.loads(before.read(f"logs/QH/disclosures/{index}.json"))["parts"][part]["text"]
     entry, log = redaction_queries.entry("QH", index)
     with begin_write() as now:
-        asked = redactions.request(founded.actor("officer", now), entry, log, [part], "personal", LAW, now)
+        asked = redaction_actions.request(
+            founded.actor("officer", now), entry, log, [part], "personal", LAW, now
+        )
     with begin_write() as now:
         row = redaction_queries.case(asked.code).redaction
-        redactions.confirm(founded.actor("district", now), row, log, now)
+        redaction_actions.confirm(founded.actor("district", now), row, log, now)
     _sign()
     with pytest.raises(Refused) as refused:
         _make_bundle(YEAR, size)

@@ -10,7 +10,7 @@ import pytest
 from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import finding_codes, run_verifier
 
-from makers.projects import Works
+from builders.projects import Works
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.verification.evidence import bundle, vocabulary
 from micro_projects.verification.verifying.readable.page import SignedLog, render_page

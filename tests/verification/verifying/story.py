@@ -19,7 +19,7 @@ from micro_projects.community.places.calendar_rules import Calendar, Period, not
 from micro_projects.deliberation.forums import draw_rules
 from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
-from micro_projects.kernel import lot as lots
+from micro_projects.kernel import random_draw as kernel_random_draw
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.oversight.supervisors import seat_rules
 
@@ -147,7 +147,7 @@ def _add_tie_draw(log: LogBuilder, without: frozenset[str]) -> list[str]:
         "1b1b1b1b1b1b1b1b": "FT-LH-2026-002",
         "2c2c2c2c2c2c2c2c": "FT-LH-2026-003",
     }
-    population = lots.population_hash(codes)
+    population = kernel_random_draw.population_hash(codes)
     prepared = log.add(
         "lot.prepared",
         {
@@ -165,7 +165,7 @@ def _add_tie_draw(log: LogBuilder, without: frozenset[str]) -> list[str]:
     log.add(
         "round.tie", {"round": ROUND, "lot": "ab12", "codes": codes}, SUBJECT, "2026-03-12T09:00:00+08:00"
     )
-    drawn = lots.draw(codes, root, "042")
+    drawn = kernel_random_draw.draw(codes, root, "042")
     if "lot.drawn" not in without:
         log.add(
             "lot.drawn",
@@ -192,7 +192,7 @@ def _forum(log: LogBuilder) -> None:
     at, subject = "2026-06-0%d", f"forum:{FORUM}"
     cells: dict[str, draw_rules.Cell] = {f"{n:016x}": ("female" if n < 6 else "male",) for n in range(12)}
     limits = draw_rules.quotas(cells, ("sex",), 4)
-    population = lots.population_hash(cells)
+    population = kernel_random_draw.population_hash(cells)
     both = {"forum": FORUM, "population": population.hex()}
     log.add(
         "forum.population",
@@ -238,7 +238,7 @@ def _supervise(log: LogBuilder) -> None:
     """Two of six are seated, one of them for the grid; the first leaves, and one cannot take over."""
     subject, at = f"project:{PROJECT}", "2026-06-03T%02d:00:00+08:00"
     codes = [f"{n:016x}" for n in range(200, 206)]
-    order = lots.order_of(bytes(32), codes)  # only to tell them apart
+    order = kernel_random_draw.order_of(bytes(32), codes)  # only to tell them apart
     people = {
         code: seat_rules.SeatCandidate(code, "resident", code == order[3], f"{n // 2:016x}")
         for n, code in enumerate(codes)
@@ -256,7 +256,7 @@ def _supervise(log: LogBuilder) -> None:
         subject,
         at % 8,
     )
-    drawn = _draw(log, lots.population_hash(codes), codes, subject, "ab78", "supervisors")
+    drawn = _draw(log, kernel_random_draw.population_hash(codes), codes, subject, "ab78", "supervisors")
     waiting = [people[code] for code in drawn]
     first = seat_rules.seated(waiting, [], 2)
     away = first[0]
@@ -280,7 +280,7 @@ def _supervise(log: LogBuilder) -> None:
 def _evaluation(log: LogBuilder) -> None:
     """Twelve of fourteen asked whether a project solved it; the order's second had moved away; ten answer."""
     codes, subject = [f"{n:016x}" for n in range(100, 114)], f"project:{PROJECT}"
-    order = _draw(log, lots.population_hash(codes), codes, subject, "ef56", "evaluation")
+    order = _draw(log, kernel_random_draw.population_hash(codes), codes, subject, "ef56", "evaluation")
     log.add(
         "evaluation.asked",
         {
@@ -331,7 +331,7 @@ def _draw(
         at % 1 + "T09:00:00+08:00",
     )
     root = log.tree.root(prepared + 1)
-    drawn = lots.draw(cells, root, "7")
+    drawn = kernel_random_draw.draw(cells, root, "7")
     log.add(
         "lot.drawn",
         {

@@ -11,7 +11,7 @@ from verification.verifying.bench import Edit, with_manifest
 from verification.verifying.conftest import Ask, finding_codes
 from verification.verifying.story import HANDS, build_sample_log
 
-from micro_projects.kernel import lot as lots
+from micro_projects.kernel import random_draw as kernel_random_draw
 
 D3, OPEN, MONTH, PAY = ("notice.D3", 0), ("money.open", 0), ("money.month", 0), ("money.pay", 0)
 E5 = ("notice.E5", 0)
@@ -48,8 +48,12 @@ def both(*edits: Edit) -> Edit:
 def redraw_without_first_code(facts: dict[str, Any]) -> None:
     """A lot that is right in itself, with one code left out."""
     codes = facts["order"][1:]
-    drawn = lots.draw(codes, bytes.fromhex(facts["log_root"]), facts["number"])
-    facts.update(order=list(drawn.order), seed=drawn.seed.hex(), population=lots.population_hash(codes).hex())
+    drawn = kernel_random_draw.draw(codes, bytes.fromhex(facts["log_root"]), facts["number"])
+    facts.update(
+        order=list(drawn.order),
+        seed=drawn.seed.hex(),
+        population=kernel_random_draw.population_hash(codes).hex(),
+    )
 
 
 WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {

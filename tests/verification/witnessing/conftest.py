@@ -9,7 +9,7 @@ import pytest
 
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.verification.witnessing.memory import WitnessState
+from micro_projects.verification.witnessing.state_store import WitnessState
 
 ORIGIN = "projects.example/log/QH"
 

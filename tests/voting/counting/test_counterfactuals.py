@@ -21,8 +21,8 @@ from micro_projects.voting.counting import (
     distinct,
     explain,
 )
-from micro_projects.voting.counting.standing import ScoredRound
-from support.counted_again import Case, expand_ballots, int_if_whole, rounds, wins_at_cost
+from micro_projects.voting.counting.rule_types import ScoredRound
+from support.round_strategies import Case, expand_ballots, int_if_whole, rounds, wins_at_cost
 
 pytestmark = pytest.mark.integration
 

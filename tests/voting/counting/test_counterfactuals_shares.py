@@ -11,7 +11,7 @@ from hypothesis import example, given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.scores import points_given
-from support.counted_again import TIED_TWICE, Case, int_if_whole, rounds, wins_at_cost
+from support.round_strategies import TIED_TWICE, Case, int_if_whole, rounds, wins_at_cost
 
 pytestmark = pytest.mark.integration
 

@@ -11,10 +11,10 @@ from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, Count, Project, RoundData, Rule, Ties, count, distinct
-from micro_projects.voting.counting.equal_shares import numpy as floats
+from micro_projects.voting.counting.equal_shares import numpy as equal_share_numpy
 from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
-from support.counted_again import TIED_TWICE, Case, expand_ballots, rounds
 from support.plain_shares import RULES, near_tie_round, reference_winners, supported
+from support.round_strategies import TIED_TWICE, Case, expand_ballots, rounds
 
 pytestmark = pytest.mark.integration
 
@@ -33,15 +33,15 @@ def test_near_ties_match_exact_arithmetic() -> None:
 
 def test_near_tie_cases_go_wrong_without_float_error_margin(monkeypatch: pytest.MonkeyPatch) -> None:
     """The rounds above are hard enough: with no room for error some of them come out otherwise."""
-    monkeypatch.setattr(floats, "ULP", 0.0)
-    monkeypatch.setattr(floats, "NEAR", 1.0)
+    monkeypatch.setattr(equal_share_numpy, "ULP", 0.0)
+    monkeypatch.setattr(equal_share_numpy, "NEAR", 1.0)
     winners = [list(count(near_tie_round(seed), Rule("mes"), BY_ID).winners) for seed in CLOSE]
     assert winners != [reference_winners(near_tie_round(seed), Rule("mes"), BY_ID) for seed in CLOSE]
 
 
 def test_forcing_exact_arithmetic_gives_same_allocation(monkeypatch: pytest.MonkeyPatch) -> None:
     counted = [count(near_tie_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
-    monkeypatch.setattr(floats, "ULP", 1e-3)
+    monkeypatch.setattr(equal_share_numpy, "ULP", 1e-3)
     assert counted == [count(near_tie_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
 
 

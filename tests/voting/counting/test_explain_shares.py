@@ -11,8 +11,8 @@ from hypothesis import given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
-from micro_projects.voting.opening import explaining
-from support.counted_again import Case, rounds
+from micro_projects.voting.decryption import explanation_json
+from support.round_strategies import Case, rounds
 
 pytestmark = pytest.mark.integration
 
@@ -61,14 +61,14 @@ def test_explanation_figures_match_count_trace(case: Case) -> None:
             assert shares.money < why.cost
             assert shares.needed is None or shares.needed > shares.supporters
             assert shares.needed is None or (shares.needed - 1) * shares.start.share < why.cost
-        assert explaining.read(explaining.serialize(why)) == why
+        assert explanation_json.read(explanation_json.serialize(why)) == why
 
 
 @FEW
 @given(rounds(("greedy", "greedy_no_skip", "greedy_threshold")))
 def test_greedy_explanations_survive_serialisation(case: Case) -> None:
     for why in explain(count(*case)).values():
-        assert explaining.read(explaining.serialize(why)) == why
+        assert explanation_json.read(explanation_json.serialize(why)) == why
 
 
 def a_round(rule: str, budget: int = 12, **more: object) -> RoundData:

@@ -10,8 +10,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, RoundData, Rule, Ties, count, distinct, explain
-from micro_projects.voting.counting.purse import BudgetState, Terms, spend
-from support.counted_again import expand_ballots, rounds
+from micro_projects.voting.counting.budget_state import BudgetState, Terms, spend
+from support.round_strategies import expand_ballots, rounds
 
 pytestmark = pytest.mark.integration
 

@@ -19,9 +19,9 @@ from micro_projects.voting.counting import (
     distinct,
     explain,
 )
+from micro_projects.voting.counting.explanations.explain import EXPLAINERS
+from micro_projects.voting.counting.messages.texts import RULE
 from micro_projects.voting.counting.scores import scores, votes
-from micro_projects.voting.counting.why.explain import EXPLAINERS
-from micro_projects.voting.counting.words.texts import RULE
 
 
 def approval(budget: int, **projects: tuple[int, int]) -> RoundData:

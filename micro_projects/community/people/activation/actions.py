@@ -8,12 +8,12 @@ from datetime import datetime, timedelta
 
 from flask import url_for
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions, queries, rules
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.people.activation import ending
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation import rules as code_rules
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import revocation
+from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.notifications import RENEWED
 from micro_projects.community.people.models import Account
@@ -31,7 +31,9 @@ HOLDER = Actor(None, "持开通单的人")  # zh only
 
 def generate_codes(person_ids: Collection[int]) -> dict[int, str]:
     """Generate a plaintext activation code per person id. Codes are valid only after `issue` or `put_in_force`."""
-    return {person_id: base32.generate_code(code_rules.LENGTH) for person_id in dict.fromkeys(person_ids)}
+    return {
+        person_id: base32.generate_code(activation_rules.LENGTH) for person_id in dict.fromkeys(person_ids)
+    }
 
 
 def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None:
@@ -43,14 +45,19 @@ def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None
 def require_help(by: Actor, place: Place, person_ids: Collection[int], now: datetime) -> None:
     """Raise `Refused` unless `by` may issue account activation codes in this area for all these people."""
     permit(by, "people.print_slips", place.id, place.path)
-    require(codes.helped_by(by, place.path, [*person_ids], now) == {*person_ids}, rules.NOT_THEIR_ACCOUNT)
+    require(
+        activation_queries.helped_by(by, place.path, [*person_ids], now) == {*person_ids},
+        rules.NOT_THEIR_ACCOUNT,
+    )
 
 
 def put_in_force(by: Actor, place_id: int, drawn: dict[int, str], now: datetime) -> None:
     """Activate plaintext codes (by person id) without a permission check, cancelling earlier ones; for initial
     setup and the CLI.
     """
-    store_codes(by, place_id, {person_id: codes.mac(code) for person_id, code in drawn.items()}, now)
+    store_codes(
+        by, place_id, {person_id: activation_queries.mac(code) for person_id, code in drawn.items()}, now
+    )
 
 
 def store_codes(
@@ -60,14 +67,14 @@ def store_codes(
     now: datetime,
     *,
     channels: Mapping[int, str] | None = None,
-    life: timedelta = code_rules.LIFE,
+    life: timedelta = activation_rules.LIFE,
 ) -> list[Activation]:
     """Store and return activation codes, given as keyed hashes by person id, cancelling earlier ones and writing
     audit entries.
 
     `channels` gives the delivery channel of those not printed.
     """
-    ending.end_codes(list(macs), now)
+    revocation.end_codes(list(macs), now)
     activations = [
         Activation(
             person_id=person_id,
@@ -85,7 +92,7 @@ def store_codes(
         audit_targets = [
             (None, activation.person_id) for activation in activations if bool(activation.channel) == sent
         ]
-        journal.write_each(by, act, audit_targets, now, place=place_id)
+        audit_trail.write_each(by, act, audit_targets, now, place=place_id)
     db.session.flush()
     return activations
 
@@ -101,7 +108,7 @@ def activate(
     """
     permit(by, "people.activate", 0, "")
     slip = db.session.get_one(Activation, slip_id)
-    code_rules.require_in_force(slip, now)
+    activation_rules.require_in_force(slip, now)
     account = db.session.get(Account, slip.person_id)
     require(account is None or account.closed_at is None, rules.NO_ACCOUNT)
     slip.used_at = now
@@ -109,16 +116,16 @@ def activate(
         place = db.session.get_one(Place, slip.place_id)
         actions.force_password_reset(by, place, account, password_hash, now)
         if origin:
-            journal.write_audit_entry(
+            audit_trail.write_audit_entry(
                 by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
             )
         url = url_for("people.account")
-        people_hooks.notify_people.emit(
+        people_hookspecs.notify_people.emit(
             [slip.person_id], build_message(RENEWED, alert=True), url, now, at_once=True
         )
         return account
     facts = {"origin": origin} if origin else {}
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
     )
     return set_credentials(slip.person_id, login, password_hash, now)
@@ -128,7 +135,7 @@ def set_credentials(person_id: int, login: str, password_hash: str, now: datetim
     """Set the password of a person whose identity was verified, creating the account with `login` if needed, and
     return it.
     """
-    ending.end_codes([person_id], now)
+    revocation.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
         account = Account(person_id=person_id, login=_choose_login(login, None), password_hash=password_hash)
@@ -139,7 +146,7 @@ def set_credentials(person_id: int, login: str, password_hash: str, now: datetim
         forget_two_step(person_id)  # accounts closed by earlier releases may still have it
     account.password_hash = password_hash
     account.epoch += 1
-    ending.end_wechat_link(person_id)
+    revocation.end_wechat_link(person_id)
     return account
 
 
@@ -150,7 +157,7 @@ def _choose_login(requested: str, account: Account | None) -> str:
     """
     if not requested.strip():
         return account.login if account else _generate_numeric_login()
-    name = code_rules.require_login(requested)
+    name = activation_rules.require_login(requested)
     require((account and account.login == name) or not queries.login_taken(name), rules.LOGIN_TAKEN)
     return name
 

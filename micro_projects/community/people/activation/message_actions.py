@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import update
 
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import actions, queries, rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.hookspecs import Outgoing
@@ -98,7 +98,7 @@ def _issue_and_send_codes(
     macs = {person_id: queries.mac(code) for person_id, code in new_codes.items()}
     activations = actions.store_codes(by, place.id, macs, now, channels=channels, life=lifetime)
     outgoing = [Outgoing(activation, new_codes[activation.person_id]) for activation in activations]
-    people_hooks.send_activation_codes(outgoing, now, waited_for=waited_for)
+    people_hookspecs.send_activation_codes(outgoing, now, waited_for=waited_for)
     return len(activations)
 
 

@@ -8,12 +8,12 @@ from typing import Any
 from flask import Response, redirect, render_template, request, url_for
 
 from micro_projects.community.people import queries, rules
-from micro_projects.community.people.activation import actions, message_actions, printing
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation import rules as code_rules
+from micro_projects.community.people.activation import actions, message_actions, slip_pdf
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.forms import PrintSlips
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -38,16 +38,16 @@ def print_slips(place: str) -> Any:
     """
     area, form = _get_permitted_place(place), PrintSlips()
     try:
-        require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
+        require(form.seen.data == str(activation_queries.newest(area.id)), activation_rules.SLIPS_AGAIN)
         if form.who.data == "office":
             waiting = [
                 person
-                for person in codes.own_officials(get_actor(), area.path, now())
+                for person in activation_queries.own_officials(get_actor(), area.path, now())
                 if not person.slip_until
             ]
         else:
-            waiting = codes.residents(area.id, now(), code_rules.MOST)
-        return issue_slips_pdf(area, [person.person_id for person in waiting[: code_rules.MOST]])
+            waiting = activation_queries.residents(area.id, now(), activation_rules.MOST)
+        return issue_slips_pdf(area, [person.person_id for person in waiting[: activation_rules.MOST]])
     except Refused as refused:
         return _render_slips_page(area, format_refusal_lines(refused)), refused.refusal.status
 
@@ -68,7 +68,7 @@ def send_codes(place: str) -> Any:
     area, form = _get_permitted_place(place), PrintSlips()
     sent_count = 0
     try:
-        require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
+        require(form.seen.data == str(activation_queries.newest(area.id)), activation_rules.SLIPS_AGAIN)
         if form.who.data == "office":
             for batch in message_actions.batch_waiting_officials(get_actor(), area, now()):
                 with begin_write() as at:
@@ -77,7 +77,7 @@ def send_codes(place: str) -> Any:
             for batch in message_actions.batch_waiting_residents(area, now()):
                 with begin_write() as at:
                     sent_count += message_actions.send_to_waiting(get_actor(), area, batch, at)
-        require(sent_count, code_rules.NOT_REACHED)
+        require(sent_count, activation_rules.NOT_REACHED)
     except Refused as refused:
         return _render_slips_page(area, format_refusal_lines(refused)), refused.refusal.status
     return redirect(url_for("people.slips", place=area.code, sent=sent_count), 303)
@@ -103,8 +103,8 @@ def sent_code(place: str, token: str) -> Any:
         "community/people/activation/sent.html",
         place=area,
         person=person,
-        code=codes.last_code(person.id),
-        reached=person.id in codes.reached_by([person.id]),
+        code=activation_queries.last_code(person.id),
+        reached=person.id in activation_queries.reached_by([person.id]),
     )
 
 
@@ -112,10 +112,10 @@ def issue_slips_pdf(place: Place, person_ids: Sequence[int]) -> Response:
     """Issue codes for these people and return their slips as a PDF response, rendered before the write lock is
     taken.
     """
-    require(person_ids, code_rules.NO_SLIPS)
+    require(person_ids, activation_rules.NO_SLIPS)
     new_codes = actions.generate_codes(person_ids)
     actions.require_help(get_actor(), place, new_codes, now())
-    pdf = printing.slips(place, new_codes, now())
+    pdf = slip_pdf.slips(place, new_codes, now())
     with begin_write() as at:
         actions.issue(get_actor(), place, new_codes, at)
     response = Response(pdf, mimetype="application/pdf")
@@ -127,7 +127,7 @@ def issue_slips_pdf(place: Place, person_ids: Sequence[int]) -> Response:
 def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
     """Render the activation slips page with the error lines `extra`."""
     administers = may(get_actor(), "people.give_role", place.id, place.path)
-    officials = codes.own_officials(get_actor(), place.path, now()) if administers else []
+    officials = activation_queries.own_officials(get_actor(), place.path, now()) if administers else []
     waiting = [
         official.person_id for official in officials if not (official.slip_until or official.undelivered)
     ]
@@ -135,12 +135,12 @@ def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
         "community/people/activation/slips.html",
         place=place,
         officials=officials,
-        named=code_rules.NAMED,
-        reachable=len(codes.reached_by(waiting)),
+        named=activation_rules.NAMED,
+        reachable=len(activation_queries.reached_by(waiting)),
         sent=request.args.get("sent", 0, int),
-        residents=codes.resident_count(place.id, now()),
-        seen=codes.newest(place.id),
-        most=code_rules.MOST,
+        residents=activation_queries.resident_count(place.id, now()),
+        seen=activation_queries.newest(place.id),
+        most=activation_rules.MOST,
         roles=rules.ROLES,
         extra=extra,
     )
@@ -148,6 +148,6 @@ def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
 
 def _get_permitted_place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (403) unless the user may issue activation codes there."""
-    place = places.place(code)
+    place = place_queries.place(code)
     require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
     return place

@@ -8,16 +8,16 @@ from typing import Any
 from flask import redirect, render_template, request, session, url_for
 
 from micro_projects.community.people import actions, queries, rules
-from micro_projects.community.people.activation import actions as activating
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.activation.choosing import handle_password_page
+from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.forms import ActivationCode
 from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation.password_page import handle_password_page
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.invitations import queries as invitations
+from micro_projects.community.people.invitations import queries as invitation_queries
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.requests import queries as requests
+from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
@@ -40,7 +40,7 @@ def activate() -> Any:
     form = ActivationCode()
     status = 422 if form.is_submitted() else 200
     if form.validate_on_submit():
-        if invitations.find_valid(form.code.data, now()):
+        if invitation_queries.find_valid(form.code.data, now()):
             store_secret(INVITATION, form.code.data, now())
             return redirect(url_for("people.join"), 303)
         try:
@@ -62,14 +62,14 @@ def _look_up_code(raw_code: str) -> Activation | PersonRequest:
 
     Only wrong codes are rate-limited.
     """
-    code = code_rules.require_typed(raw_code)
-    slip = codes.find_by_code(code)
+    code = activation_rules.require_typed(raw_code)
+    slip = activation_queries.find_by_code(code)
     if slip is None:
-        person_request = requests.by_mac(codes.mac(code))
+        person_request = request_queries.by_mac(activation_queries.mac(code))
         if person_request is not None:
             return person_request
         raise _record_wrong_code(request.remote_addr or "")
-    code_rules.require_in_force(slip, now())
+    activation_rules.require_in_force(slip, now())
     return slip
 
 
@@ -77,7 +77,7 @@ def _record_wrong_code(address: str) -> Refused:
     """Record a wrong activation code from this IP address and return the error to raise: unknown code or rate
     limit.
     """
-    limits = {f"slip|{address}": code_rules.TRIES, "slip": code_rules.ALL_TRIES}
+    limits = {f"slip|{address}": activation_rules.TRIES, "slip": activation_rules.ALL_TRIES}
     keys = {queries.vault().index("attempt", key): limit for key, limit in limits.items()}
     at = now()
     minutes = max(
@@ -85,10 +85,10 @@ def _record_wrong_code(address: str) -> Refused:
         for key, limit in keys.items()
     )
     if minutes:
-        return Refused(code_rules.WAIT, minutes=minutes)
+        return Refused(activation_rules.WAIT, minutes=minutes)
     with begin_attempt() as at:
         actions.record_attempts(keys, at)
-    return Refused(code_rules.UNKNOWN)
+    return Refused(activation_rules.UNKNOWN)
 
 
 @bp.route("/activate/password", methods=["GET", "POST"])
@@ -101,7 +101,9 @@ def choose_password() -> Any:
     def redeem_code(login: str, password_hash: str) -> Account:
         """Redeem the activation code with this login and password hash, and return the account."""
         with begin_write() as at:
-            return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
+            return activation_actions.activate(
+                activation_actions.HOLDER, slip.id, login, password_hash, at, origin=origin
+            )
 
     return handle_password_page(slip.person_id, redeem_code)
 
@@ -112,12 +114,13 @@ def _get_session_activation() -> Activation:
     Raises `Refused` if that timed out or it is no longer valid.
     """
     slip_id, since = session.get(TICKET) or (0, "")
-    slip = require_found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
+    slip = require_found(db.session.get(Activation, slip_id), activation_rules.TICKET_OVER)
     entered_at = datetime.fromisoformat(since)  # a restored database may reuse the id for a later code
     require(
-        slip.issued_at <= entered_at and now() - entered_at <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER
+        slip.issued_at <= entered_at and now() - entered_at <= activation_rules.TICKET_LIFE,
+        activation_rules.TICKET_OVER,
     )
-    code_rules.require_in_force(slip, now())
+    activation_rules.require_in_force(slip, now())
     return slip
 
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import LENGTH, LIFE, require_login
 from micro_projects.community.people.identity import Newcomer, person_for
 from micro_projects.community.people.invitations import queries, rules
 from micro_projects.community.people.invitations.models import ResidentInvitation
 from micro_projects.community.people.models import Account, Person
-from micro_projects.community.people.roll import clues, households
+from micro_projects.community.people.roll import blind_index, households
 from micro_projects.community.people.roll.resident_actions import Details, require_on_none
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -30,11 +30,15 @@ def issue_invitations(by: Actor, place: Place, count: int, now: datetime) -> lis
     issued = [base32.generate_code(LENGTH) for _ in range(count)]
     db.session.add_all(
         ResidentInvitation(
-            place_id=place.id, mac=codes.mac(code), issued_by=by.id, issued_at=now, expires_at=now + LIFE
+            place_id=place.id,
+            mac=activation_queries.mac(code),
+            issued_by=by.id,
+            issued_at=now,
+            expires_at=now + LIFE,
         )
         for code in issued
     )
-    journal.write_audit_entry(by, "people.invite", None, now, place=place.id, count=count)
+    audit_trail.write_audit_entry(by, "people.invite", None, now, place=place.id, count=count)
     return issued
 
 
@@ -44,7 +48,9 @@ def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
     unused = queries.list_valid(place.id, now)
     for invitation in unused:
         invitation.revoked_at = now
-    journal.write_audit_entry(by, "people.revoke_invitations", None, now, place=place.id, count=len(unused))
+    audit_trail.write_audit_entry(
+        by, "people.revoke_invitations", None, now, place=place.id, count=len(unused)
+    )
 
 
 def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> Activation | None:
@@ -63,9 +69,9 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
     entry = people_actions.enrol(
         place.id, None, person_id, households.match_household(place.id, details.household)[0], now
     )
-    clues.put(clues.prepare([entry]))
+    blind_index.put(blind_index.prepare([entry]))
     invitation.used_at = now
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "people.redeem_invitation",
         None,

@@ -7,7 +7,7 @@ from wtforms import BooleanField, IntegerField, SelectField, StringField, TelFie
 from wtforms.validators import NumberRange
 
 from micro_projects.community.people.invitations.rules import MOST_AT_ONCE
-from micro_projects.tables import kinds
+from micro_projects.tables import cell_types
 from micro_projects.web.forms import Form, at_most, required
 from micro_projects.web.import_feedback import CellValidator
 
@@ -29,8 +29,10 @@ class JoinForm(Form):
     )
     place = SelectField(_l("所在社区"), choices=[])
     name = StringField(
-        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw={"autocomplete": "name"}
+        _l("姓名"),
+        [required(), at_most(40), CellValidator(cell_types.NAME)],
+        render_kw={"autocomplete": "name"},
     )
-    household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)])
-    phone = TelField(_l("手机号"), [at_most(40), CellValidator(kinds.PHONE)])
+    household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)])
+    phone = TelField(_l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)])
     adult = BooleanField(_l("我住在这里，已满 18 周岁"), [required(_l("请确认后勾选。"))])

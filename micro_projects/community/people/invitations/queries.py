@@ -7,11 +7,11 @@ from datetime import datetime
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.people import queries as people
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.alike import bare
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.people.invitations.models import ResidentInvitation
+from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import households
 from micro_projects.extensions import db
@@ -26,7 +26,7 @@ def _select_valid(now: datetime) -> Select[ResidentInvitation]:
 
 def find_valid(code: str, now: datetime) -> ResidentInvitation | None:
     """Return the usable invitation with this code."""
-    mac = codes.mac(base32.normalize_code(code))
+    mac = activation_queries.mac(base32.normalize_code(code))
     return db.session.scalar(_select_valid(now).where(ResidentInvitation.mac == mac))
 
 
@@ -50,7 +50,7 @@ def find_person(place_id: int, name: str, phone: str, household: str) -> int | N
         RollEntry.household.in_(households.list_spellings(place_id, household)),
         RollEntry.removed_at.is_(None),
     )
-    names = people.secrets(db.session.scalars(query).all(), "name")
+    names = people_queries.secrets(db.session.scalars(query).all(), "name")
     return next(
         (member_id for member_id, member_name in names.items() if bare(member_name) == bare(name)), None
     )

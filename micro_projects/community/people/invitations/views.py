@@ -9,16 +9,16 @@ from flask import current_app, redirect, render_template, request, session, url_
 from markupsafe import Markup
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.rules import GROUP, LENGTH, LIFE
 from micro_projects.community.people.activation.views import INVITATION, TICKET
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.invitations import actions, queries
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
-from micro_projects.community.people.requests import actions as requests
+from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests.register_views import count_attempt, store_tracking_code
 from micro_projects.community.people.roll.resident_actions import Details
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
@@ -35,7 +35,7 @@ from micro_projects.web.transactions import begin_write
 @allow("people.invite")
 def show_invitations(place: str) -> Any:
     """Issue invitation codes and show them for printing."""
-    community, form = places.community(place), InviteForm()
+    community, form = place_queries.community(place), InviteForm()
     return handle_form(
         form,
         lambda at: actions.issue_invitations(get_actor(), community, form.count.data, at),
@@ -48,7 +48,7 @@ def show_invitations(place: str) -> Any:
 @allow("people.invite")
 def revoke_invitations(place: str) -> Any:
     """Cancel the codes that have not been used."""
-    community, return_url = places.community(place), url_for("people.show_invitations", place=place)
+    community, return_url = place_queries.community(place), url_for("people.show_invitations", place=place)
     clear_secret(return_url, now())
     return handle_form(
         None,
@@ -83,12 +83,12 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
 @allow("people.register")
 def join() -> Any:
     """Admit a resident who has an invitation code; without one, file a request for staff to approve."""
-    communities = [community for community in places.communities() if not community.needs_id_number]
+    communities = [community for community in place_queries.communities() if not community.needs_id_number]
     if not communities:
         return redirect(url_for("people.register"), 303)
     form = JoinForm(place=communities[0].code, code=read_secret(INVITATION, now()))
     form.place.choices = [
-        SelectChoice(*choice) for choice in places.choices(communities, get_place_name).items()
+        SelectChoice(*choice) for choice in place_queries.choices(communities, get_place_name).items()
     ]
 
     def limit_rate() -> None:
@@ -112,7 +112,7 @@ def _redeem_invitation(form: JoinForm, at: datetime) -> str:
     """Redeem the form's code and return the next page's URL."""
     details = Details(form.name.data, phone=form.phone.data or "", household=form.household.data)
     activation = actions.redeem_invitation(
-        get_actor_or_none() or requests.VISITOR, form.code.data, details, at
+        get_actor_or_none() or request_actions.VISITOR, form.code.data, details, at
     )
     if activation is None:
         return url_for("people.roll_check")
@@ -124,6 +124,8 @@ def _ask_for_approval(form: JoinForm, at: datetime) -> str:
     """File the request and return the URL of its tracking code, which a double click does not change."""
     details = {name: form[name].data or "" for name in ("name", "phone", "household")}
     submission = f"{session['csrf_token']}|{request.form.get('once')}|{form.place.data}|{details}"
-    code = base32.of_secret(people.vault().index("request-code", submission), LENGTH)
-    requests.file_request(requests.VISITOR, places.community(form.place.data), "register", details, at, code)
+    code = base32.of_secret(people_queries.vault().index("request-code", submission), LENGTH)
+    request_actions.file_request(
+        request_actions.VISITOR, place_queries.community(form.place.data), "register", details, at, code
+    )
     return store_tracking_code(code)

@@ -9,15 +9,15 @@ from datetime import datetime
 
 from flask import url_for
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries, rules
-from micro_projects.community.people.activation import actions as activating
+from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation import message_actions
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation import rules as code_rules
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.identity import Newcomer, match_people
-from micro_projects.community.people.requests import queries as requests
+from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules as request_rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.roll import resident_actions, resident_rules
@@ -49,7 +49,7 @@ def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
     """
     permit(by, "people.register", 0, "")
     entry = queries.entry_of(person_id)
-    require(entry and requests.confirmed_by_roll(said, now) == person_id, code_rules.TICKET_OVER)
+    require(entry and request_queries.confirmed_by_roll(said, now) == person_id, activation_rules.TICKET_OVER)
     assert entry is not None
     message_actions.send_to_asker(by, db.session.get_one(Place, entry.place_id), person_id, now)
 
@@ -63,14 +63,14 @@ def file_request(
     Idempotent for a `code` that already tracks a request. Raises `Refused` (503) if too many requests are pending.
     """
     permit(by, "people.ask_counter", place.id, place.path)
-    if code and requests.by_mac(codes.mac(code)):
+    if code and request_queries.by_mac(activation_queries.mac(code)):
         return code
-    require(requests.count(place.id) < request_rules.MOST_WAITING, request_rules.FULL)
-    code = "" if by.person_id else code or base32.generate_code(code_rules.LENGTH)
+    require(request_queries.count(place.id) < request_rules.MOST_WAITING, request_rules.FULL)
+    code = "" if by.person_id else code or base32.generate_code(activation_rules.LENGTH)
     wrapped = queries.vault().new_key()
     request = PersonRequest(
         token=secrets.token_urlsafe(9),
-        mac=codes.mac(code) if code else None,
+        mac=activation_queries.mac(code) if code else None,
         kind=kind,
         person_id=by.person_id,
         place_id=place.id,
@@ -80,7 +80,7 @@ def file_request(
     )
     db.session.add(request)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "people.ask_counter", None, now, kind=kind, place=place.id, request=request.id
     )
     return code
@@ -95,10 +95,10 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
     details, person_id = (
-        _to_resident_details(requests.decrypt_form_data(request)),
-        requests.find_requester(request),
+        _to_resident_details(request_queries.decrypt_form_data(request)),
+        request_queries.find_requester(request),
     )
-    ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
+    ties = activation_queries.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
@@ -113,7 +113,7 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
 def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
     """Confirm a request after checking the person's identity, and apply the registration or correction."""
     require_confirmable(by, place, request, now)
-    form_data = requests.decrypt_form_data(request)
+    form_data = request_queries.decrypt_form_data(request)
     if request.kind == "register":
         _admit_requester(by, place, request, form_data, now)
     else:
@@ -139,17 +139,19 @@ def _admit_requester(
 ) -> None:
     """Add or update the requester's roll entry, and turn their tracking code into an activation code."""
     details = _to_resident_details(form_data)
-    person_id = requests.find_requester(request)
+    person_id = request_queries.find_requester(request)
     entry = queries.entry_of(person_id) if person_id else None
     if entry is None or entry.place_id != place.id:
         entry = resident_actions.add_resident(by, place, details, now)
-    elif not requests.is_known(entry.person_id, Newcomer(details.name, details.national_id, details.phone)):
+    elif not request_queries.is_known(
+        entry.person_id, Newcomer(details.name, details.national_id, details.phone)
+    ):
         resident_actions.correct_resident(
             by, place, entry, Details(name=details.name, phone=details.phone), now
         )
-    activating.require_help(by, place, [entry.person_id], now)
+    activation_actions.require_help(by, place, [entry.person_id], now)
     assert request.mac is not None
-    activating.store_codes(by, place.id, {entry.person_id: request.mac}, now)
+    activation_actions.store_codes(by, place.id, {entry.person_id: request.mac}, now)
 
 
 def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: datetime) -> None:
@@ -163,7 +165,7 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
         message = build_message(
             REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
         )
-        people_hooks.notify_people.emit([request.person_id], message, url_for("people.roll_check"), now)
+        people_hookspecs.notify_people.emit([request.person_id], message, url_for("people.roll_check"), now)
 
 
 def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
@@ -173,7 +175,7 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     _record_outcome(by, request, "lapsed", None, now)
     if request.person_id:
         message = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
-        people_hooks.notify_people.emit([request.person_id], message, "/roll", now)
+        people_hookspecs.notify_people.emit([request.person_id], message, "/roll", now)
 
 
 def _record_outcome(
@@ -183,7 +185,7 @@ def _record_outcome(
     request.decided_at, request.decided_by = now, by.person_id
     request.outcome, request.reason = outcome, reason
     request.wrapped = request.sealed = None
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         f"people.{outcome}_request",
         None,
@@ -197,7 +199,7 @@ def _record_outcome(
 
 def require_own_number(by: Actor, national_id: str) -> None:
     """Raise `Refused` (422) unless `national_id` is the actor's own ID number, or is empty because they have none."""
-    if not national_id and not requests.has_id_number(by.id):
+    if not national_id and not request_queries.has_id_number(by.id):
         return
     require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
 
@@ -208,7 +210,7 @@ def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code
     require_own_number(by, national_id)
     code = code or f"{secrets.randbelow(1_000_000):06d}"
     until = now + request_rules.PHONE_CODE_LIFE
-    people_hooks.send_phone_code(by.id, phone, code, until, now)
+    people_hookspecs.send_phone_code(by.id, phone, code, until, now)
     return code
 
 
@@ -223,6 +225,6 @@ def take_phone(by: Actor, phone: str, now: datetime) -> None:
     """Store the actor's new, already verified phone number, audit the change and notify them."""
     permit(by, "people.change_phone", 0, "")
     resident_actions.write_phone(by.id, phone, now)
-    journal.write_audit_entry(by, "people.change_phone", None, now)
+    audit_trail.write_audit_entry(by, "people.change_phone", None, now)
     message = build_message(PHONE_CHANGED, days=request_rules.NEW_PHONE_WAIT.days)
-    people_hooks.notify_people.emit([by.id], message, url_for("people.account"), now)
+    people_hookspecs.notify_people.emit([by.id], message, url_for("people.account"), now)

@@ -8,13 +8,12 @@ from flask import render_template, url_for
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.requests import actions as asking
-from micro_projects.community.people.requests import queries as requests
-from micro_projects.community.people.requests import rules
+from micro_projects.community.people.requests import actions, rules
+from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.forms import RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.roll import households
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -28,7 +27,10 @@ from micro_projects.web.form_handling import handle_form
 def person_requests(place: str) -> Any:
     """List the residents' registration and correction requests that await a decision in a community, oldest first."""
     community = _get_permitted_community(place)
-    waiting = [(pending, requests.decrypt_form_data(pending)) for pending in requests.waiting(community.id)]
+    waiting = [
+        (pending, request_queries.decrypt_form_data(pending))
+        for pending in request_queries.waiting(community.id)
+    ]
     names = queries.names([pending.person_id for pending, _ in waiting if pending.person_id])
     return render_template(
         "community/people/requests/waiting.html",
@@ -44,15 +46,15 @@ def person_requests(place: str) -> Any:
 def person_request(place: str, token: str) -> Any:
     """Show one request beside the person's current roll entry."""
     community = _get_permitted_community(place)
-    return _render_request_page(community, requests.request_(token, community.id), RefuseRequest())
+    return _render_request_page(community, request_queries.request_(token, community.id), RefuseRequest())
 
 
 def _render_request_page(
     place: Place, pending_request: PersonRequest, form: RefuseRequest, extra: list[str] | None = None
 ) -> str:
     """Render the page for deciding a request, with the error lines `extra`."""
-    form_data = requests.decrypt_form_data(pending_request)
-    person_id = requests.find_requester(pending_request)
+    form_data = request_queries.decrypt_form_data(pending_request)
+    person_id = request_queries.find_requester(pending_request)
     entry = queries.entry_of(person_id) if person_id else None
     obstacles = _list_confirmation_obstacles(place, pending_request)
     local_entry = entry if entry and entry.place_id == place.id else None
@@ -72,8 +74,8 @@ def _render_request_page(
         asked=pending_request,
         typed=form_data,
         what=rules.KINDS[pending_request.kind],
-        known=requests.load_requester_details(local_entry.person_id) if local_entry else None,
-        phone_changed_at=requests.find_recent_phone_change(person_id, pending_request.asked_at)
+        known=request_queries.load_requester_details(local_entry.person_id) if local_entry else None,
+        phone_changed_at=request_queries.find_recent_phone_change(person_id, pending_request.asked_at)
         if person_id
         else None,
         home=home,
@@ -88,7 +90,7 @@ def _render_request_page(
 def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -> list[str]:
     """Return the reason why the current user cannot confirm the request, as display lines; empty if they can."""
     try:
-        asking.require_confirmable(get_actor(), place, pending_request, now())
+        actions.require_confirmable(get_actor(), place, pending_request, now())
     except Refused as refused:
         return format_refusal_lines(refused)
     return []
@@ -101,10 +103,10 @@ def confirm_request(place: str, token: str) -> Any:
     community = _get_permitted_community(place)
     return handle_form(
         None,
-        lambda at: asking.confirm(get_actor(), community, requests.request_(token, community.id), at),
+        lambda at: actions.confirm(get_actor(), community, request_queries.request_(token, community.id), at),
         lambda refused: _render_request_page(
             community,
-            requests.request_(token, community.id),
+            request_queries.request_(token, community.id),
             RefuseRequest(None),
             format_refusal_lines(refused),
         ),
@@ -119,11 +121,11 @@ def refuse_request(place: str, token: str) -> Any:
     community, form = _get_permitted_community(place), RefuseRequest()
     return handle_form(
         form,
-        lambda at: asking.refuse(
-            get_actor(), community, requests.request_(token, community.id), form.reason.data, at
+        lambda at: actions.refuse(
+            get_actor(), community, request_queries.request_(token, community.id), form.reason.data, at
         ),
         lambda refused: _render_request_page(
-            community, requests.request_(token, community.id), form, format_refusal_lines(refused)
+            community, request_queries.request_(token, community.id), form, format_refusal_lines(refused)
         ),
         url_for("people.person_requests", place=community.code),
     )
@@ -134,6 +136,6 @@ def _get_permitted_community(code: str) -> Place:
 
     Raises `Refused` (403) unless the user may decide its residents' account and correction requests.
     """
-    community = places.community(code)
+    community = place_queries.community(code)
     require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

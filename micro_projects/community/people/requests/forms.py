@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import PasswordField, SelectField, StringField, SubmitField
 
-from micro_projects.tables import kinds
+from micro_projects.tables import cell_types
 from micro_projects.web.forms import Form, at_most, required, to_half_width
 from micro_projects.web.import_feedback import CellValidator
 
@@ -17,12 +17,18 @@ class IdentityForm(Form):
     """Form for the name, ID number and phone of someone registering or recovering an account."""
 
     name = StringField(
-        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw={"autocomplete": "name"}
+        _l("姓名"),
+        [required(), at_most(40), CellValidator(cell_types.NAME)],
+        render_kw={"autocomplete": "name"},
     )
     national_id = StringField(
-        _l("身份证号码"), [required(), at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+        _l("身份证号码"),
+        [required(), at_most(40), CellValidator(cell_types.IDENTITY)],
+        render_kw=_NO_AUTOCOMPLETE,
     )
-    phone = StringField(_l("手机号"), [required(), at_most(40), CellValidator(kinds.PHONE)], render_kw=_TEL)
+    phone = StringField(
+        _l("手机号"), [required(), at_most(40), CellValidator(cell_types.PHONE)], render_kw=_TEL
+    )
     submit = SubmitField(_l("下一步"))
 
 
@@ -32,7 +38,7 @@ class AddressForm(Form):
     place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     household = StringField(
         _l("楼栋和房号"),
-        [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)],
+        [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)],
         render_kw={"autocomplete": "street-address"},
     )
     submit = SubmitField(_l("请社区核对"))
@@ -42,10 +48,12 @@ class NewPhone(Form):
     """Form for changing one's phone number, confirmed by the ID number."""
 
     phone = StringField(
-        _l("新的手机号"), [required(), at_most(40), CellValidator(kinds.PHONE)], render_kw=_TEL
+        _l("新的手机号"), [required(), at_most(40), CellValidator(cell_types.PHONE)], render_kw=_TEL
     )
     national_id = StringField(
-        _l("身份证号码"), [required(), at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+        _l("身份证号码"),
+        [required(), at_most(40), CellValidator(cell_types.IDENTITY)],
+        render_kw=_NO_AUTOCOMPLETE,
     )
     submit = SubmitField(_l("更改手机号"))
 
@@ -76,7 +84,9 @@ class NewName(Form):
     """Form for requesting a name correction."""
 
     name = StringField(
-        _l("正确的姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE
+        _l("正确的姓名"),
+        [required(), at_most(40), CellValidator(cell_types.NAME)],
+        render_kw=_NO_AUTOCOMPLETE,
     )
     submit = SubmitField(_l("请社区核对"))
 
@@ -86,7 +96,7 @@ class NewHousehold(Form):
 
     household = StringField(
         _l("现住楼栋和房号"),
-        [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)],
+        [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)],
         render_kw=_NO_AUTOCOMPLETE,
     )
     submit = SubmitField(_l("请社区核对"))

@@ -9,12 +9,12 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import queries
-from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.alike import bare
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import IdentityDetails, phone_forms
 from micro_projects.community.people.invitations.queries import find_person
+from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
@@ -36,7 +36,7 @@ def confirmed_by_roll(said: IdentityDetails, now: datetime) -> int | None:
     if (
         person_id is None
         or queries.entry_of(person_id) is None
-        or codes.ties([person_id], now)[person_id].roles
+        or activation_queries.ties([person_id], now)[person_id].roles
     ):
         return None
     account = db.session.get(Account, person_id)

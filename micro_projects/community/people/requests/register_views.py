@@ -11,17 +11,17 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import actions, pending_files, queries
-from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation.rules import GROUP, LENGTH
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.identity import Newcomer
-from micro_projects.community.people.requests import actions as asking
-from micro_projects.community.people.requests import queries as requests
+from micro_projects.community.people.requests import actions as request_actions
+from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import AddressForm, IdentityForm
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.community.people.sign_in import sms_actions, sms_views
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -44,7 +44,7 @@ SAID = "said_who"
 def register() -> Any:
     """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
     form = IdentityForm()
-    without_id = [not community.needs_id_number for community in places.communities()]
+    without_id = [not community.needs_id_number for community in place_queries.communities()]
     if without_id and all(without_id) and not form.is_submitted():
         return redirect(url_for("people.join"))
     extra, status = [], 422 if form.is_submitted() else 200
@@ -56,12 +56,12 @@ def register() -> Any:
             extra, status = format_refusal_lines(refused), refused.refusal.status
         else:
             session.clear()
-            person_id = requests.confirmed_by_roll(identity, now())
-            if person_id is not None and codes.reached_by([person_id], ["sms"]):
+            person_id = request_queries.confirmed_by_roll(identity, now())
+            if person_id is not None and activation_queries.reached_by([person_id], ["sms"]):
                 return _send_code(person_id, identity)
             session[SAID] = pending_files.keep(json.dumps(identity), "register")
             return redirect(url_for("people.register_address"), 303)
-    by_sms = "sms" in codes.open_channels()
+    by_sms = "sms" in activation_queries.open_channels()
     page = render_template(
         "community/people/requests/register.html",
         form=form,
@@ -76,9 +76,11 @@ def _send_code(person_id: int, identity: Newcomer) -> Any:
     """Send an activation code, or six digits where SMS goes by template, and redirect to where it is entered."""
     by_template = current_app.extensions["settings"].sms_provider
     with begin_form_write() as at:
-        asking.send_code(asking.VISITOR, person_id, identity, at)
+        request_actions.send_code(request_actions.VISITOR, person_id, identity, at)
         if by_template:
-            sms_actions.send_code(asking.VISITOR, identity.phone, request.remote_addr or "", at, person_id)
+            sms_actions.send_code(
+                request_actions.VISITOR, identity.phone, request.remote_addr or "", at, person_id
+            )
     if by_template:
         return sms_views.redirect_to_code(identity.phone, person_id)
     return redirect(url_for("people.activate", sent=""), 303)
@@ -129,7 +131,7 @@ def register_address() -> Any:
         return _handle_address_form(_load_submitted_identity(), code)
     except (Refused, DuplicateSubmission):
         db.session.rollback()
-        if requests.by_mac(codes.mac(code)) is None:
+        if request_queries.by_mac(activation_queries.mac(code)) is None:
             raise
         return redirect(_finish_registration_request(code), 303)
 
@@ -137,17 +139,22 @@ def register_address() -> Any:
 def _handle_address_form(identity: Newcomer, code: str) -> Any:
     """Handle the address form, filing a registration request under the tracking `code`."""
     form = AddressForm()
-    communities = places.communities()
+    communities = place_queries.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(communities) > 1 else []),
-        *(SelectChoice(code, name) for code, name in places.choices(communities, get_place_name).items()),
+        *(
+            SelectChoice(code, name)
+            for code, name in place_queries.choices(communities, get_place_name).items()
+        ),
     ]
 
     def file_registration(at: datetime) -> str:
         """File the registration request with the chosen community, and return its tracking code."""
-        community = places.community(form.place.data)
+        community = place_queries.community(form.place.data)
         form_data = {**identity._asdict(), "household": form.household.data}
-        return asking.file_request(asking.VISITOR, community, "register", form_data, at, code)
+        return request_actions.file_request(
+            request_actions.VISITOR, community, "register", form_data, at, code
+        )
 
     def render_page(refused: Refused | None) -> str:
         """Render the registration's address form, with the error if it was refused."""
@@ -172,7 +179,7 @@ def _finish_registration_request(code: str) -> str:
 
 def store_tracking_code(code: str) -> str:
     """Store a request's tracking code for display and return that page's URL."""
-    person_request = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
+    person_request = require_found(request_queries.by_mac(activation_queries.mac(code)), rules.NO_REQUEST)
     place_and_code = [
         db.session.get_one(Place, person_request.place_id).name,
         base32.grouped(code, GROUP).replace("-", " "),

@@ -6,14 +6,14 @@ from datetime import datetime
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import queries, rules
-from micro_projects.community.people.activation import ending
+from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import helped_by
+from micro_projects.community.people.data_retention.actions import close_account_unchecked
+from micro_projects.community.people.data_retention.queries import is_gone
 from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.community.people.own_data.actions import close_account_unchecked
-from micro_projects.community.people.own_data.queries import is_gone
-from micro_projects.community.people.roll import clues
+from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -37,8 +37,8 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
         .returning(RollEntry.id)
     ).first()
     require(changed, rules.REMOVED_ALREADY)
-    clues.forget([entry.id])
-    journal.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
+    blind_index.forget([entry.id])
+    audit_trail.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
     if DIED.fullmatch(reason) and is_gone(entry.person_id, now):
         close_account_unchecked(by, place, entry.person_id, now)
 
@@ -57,8 +57,8 @@ def open_resident_account(
     require(not queries.login_taken(login), rules.LOGIN_TAKEN)
     account = Account(person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
-    ending.end_codes([entry.person_id], now)
-    journal.write_audit_entry(
+    revocation.end_codes([entry.person_id], now)
+    audit_trail.write_audit_entry(
         by,
         "people.open_resident_account",
         None,

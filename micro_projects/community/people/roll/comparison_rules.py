@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from micro_projects.community.people.roll.clue_rules import PART, part_of, plain
+from micro_projects.community.people.roll.blind_index_rules import PART, part_of, plain
 from micro_projects.community.people.roll.rules import RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.rows import Fault

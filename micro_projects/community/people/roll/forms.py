@@ -11,7 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
-from micro_projects.tables import kinds
+from micro_projects.tables import cell_types
 from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form, at_most, required
 from micro_projects.web.import_feedback import CellValidator
@@ -45,18 +45,18 @@ class AddResident(_Resident):
 
     national_id = StringField(
         _l("证件号码"),
-        [required(), at_most(40), CellValidator(kinds.IDENTITY)],
+        [required(), at_most(40), CellValidator(cell_types.IDENTITY)],
         render_kw=_NO_AUTOCOMPLETE,
     )
     name = StringField(
-        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE
+        _l("姓名"), [required(), at_most(40), CellValidator(cell_types.NAME)], render_kw=_NO_AUTOCOMPLETE
     )
     household = StringField(
-        _l("户号"), [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
+        _l("户号"), [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
     )
     phone = StringField(
         _l("电话"),
-        [at_most(40), CellValidator(kinds.PHONE)],
+        [at_most(40), CellValidator(cell_types.PHONE)],
         render_kw=_NO_AUTOCOMPLETE | {"inputmode": "tel"},
     )
     grid = SelectField(_l("网格"), choices=[])
@@ -67,25 +67,25 @@ class AddResidentWithoutId(AddResident):
     """Form for adding a resident in a community that does not require ID numbers."""
 
     national_id = StringField(
-        _l("证件号码"), [at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+        _l("证件号码"), [at_most(40), CellValidator(cell_types.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
     )
 
 
 class CorrectResidentForm(_Resident):
     """Form for correcting a resident; empty fields stay unchanged."""
 
-    name = StringField(_l("姓名"), [at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE)
+    name = StringField(_l("姓名"), [at_most(40), CellValidator(cell_types.NAME)], render_kw=_NO_AUTOCOMPLETE)
     phone = StringField(
         _l("电话"),
-        [at_most(40), CellValidator(kinds.PHONE)],
+        [at_most(40), CellValidator(cell_types.PHONE)],
         render_kw=_NO_AUTOCOMPLETE | {"inputmode": "tel"},
     )
     household = StringField(
-        _l("户号"), [at_most(30), CellValidator(kinds.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
+        _l("户号"), [at_most(30), CellValidator(cell_types.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
     )
     grid = SelectField(_l("网格"), choices=[])
     national_id = StringField(
-        _l("证件号码"), [at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+        _l("证件号码"), [at_most(40), CellValidator(cell_types.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
     )
     why = SelectField(
         _l("为什么更正证件号码"),

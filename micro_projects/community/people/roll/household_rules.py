@@ -11,12 +11,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from micro_projects.community.people.roll.clue_rules import part_of, plain
+from micro_projects.community.people.roll.blind_index_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
-from micro_projects.tables.kinds import compact
+from micro_projects.tables.cell_types import compact
 
 MOST_ADULTS = 8
 """More adults than this in one household cause a warning."""

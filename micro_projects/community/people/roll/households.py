@@ -10,7 +10,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.household_rules import Spellings, folded, in_grid
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.tables.kinds import compact
+from micro_projects.tables.cell_types import compact
 
 
 def match_household(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:

@@ -7,16 +7,16 @@ from datetime import datetime
 
 from sqlalchemy import delete, select
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions, queries, rules
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.people.activation import ending
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import in_office_beyond
-from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import keep_number, match_people, phone_forms
 from micro_projects.community.people.invitations.queries import find_person
+from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
-from micro_projects.community.people.roll import clues, households, resident_rules, sealing
+from micro_projects.community.people.roll import blind_index, households, import_encryption, resident_rules
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -58,14 +58,14 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
         person_id = person.id
     household, _ = households.match_household(place.id, said.household, said.grid_id)
     entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
     db.session.flush()
     if corrections.name or corrections.phone:
         correct_resident(by, place, entry, corrections, now)
     else:
-        clues.put(clues.prepare([entry]))
+        blind_index.put(blind_index.prepare([entry]))
     return entry
 
 
@@ -108,12 +108,12 @@ def correct_resident(
     if said.name:
         _update_public_name(entry.person_id, said.name)
     if _store_encrypted_details(entry.person_id, said, now):
-        ending.start_phone_wait([entry.person_id], now)
+        revocation.start_phone_wait([entry.person_id], now)
     if said.household not in ("", entry.household):
         entry.household, _ = households.match_household(place.id, said.household, said.grid_id, but=entry.id)
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "people.mend_resident",
         None,
@@ -125,8 +125,8 @@ def correct_resident(
         **facts,
     )
     db.session.flush()
-    clues.put(clues.prepare([entry]))
-    people_hooks.resident_corrected.emit(entry.person_id, now)
+    blind_index.put(blind_index.prepare([entry]))
+    people_hookspecs.resident_corrected.emit(entry.person_id, now)
 
 
 def write_phone(person_id: int, phone: str, now: datetime) -> None:
@@ -134,7 +134,7 @@ def write_phone(person_id: int, phone: str, now: datetime) -> None:
     _store_encrypted_details(person_id, Details(phone=phone), now)
     db.session.flush()
     if (entry := queries.entry_of(person_id)) is not None:
-        clues.put(clues.prepare([entry]))
+        blind_index.put(blind_index.prepare([entry]))
 
 
 def _correct_number(entry: RollEntry, number: str, reason: str, now: datetime) -> None:
@@ -156,9 +156,11 @@ def _update_public_name(person_id: int, name: str) -> None:
 def _store_encrypted_details(person_id: int, details: Details, now: datetime) -> bool:
     """Encrypt and store the non-empty name, ID number and phone; return whether the phone number changed."""
     key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
-    new_secrets = sealing.sealed(key, name=details.name, national_id=details.national_id, phone=details.phone)
+    new_secrets = import_encryption.sealed(
+        key, name=details.name, national_id=details.national_id, phone=details.phone
+    )
     index = queries.vault().index("phone", details.phone)
-    phone_changed = bool(details.phone and ending.before_new_phones({person_id: index}, now))
+    phone_changed = bool(details.phone and revocation.before_new_phones({person_id: index}, now))
     if phone_changed:
         new_secrets += _build_former_phone_record(person_id)
     # a number taken back into use is no longer a former one
@@ -175,13 +177,13 @@ def _store_encrypted_details(person_id: int, details: Details, now: datetime) ->
     return phone_changed
 
 
-def _build_former_phone_record(person_id: int) -> list[sealing.Secret]:
+def _build_former_phone_record(person_id: int) -> list[import_encryption.Secret]:
     """Return the former-number record (blind index only) for the person's current phone, if they have one."""
     query = select(PersonSecret.blind_index).where(
         PersonSecret.person_id == person_id, PersonSecret.kind == "phone"
     )
     index = db.session.scalar(query)
-    return [sealing.Secret(_format_former_phone_kind(index), None, index)] if index else []
+    return [import_encryption.Secret(_format_former_phone_kind(index), None, index)] if index else []
 
 
 def _format_former_phone_kind(index: bytes) -> str:

@@ -6,7 +6,7 @@ import re
 from datetime import date
 
 from micro_projects.community.people.roll import rules
-from micro_projects.community.people.roll.clue_rules import PART, part_of
+from micro_projects.community.people.roll.blind_index_rules import PART, part_of
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 WHY_NUMBER = {

@@ -9,17 +9,17 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.people import actions, queries, rules
-from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import OpenResidentAccount, RemoveFromRoll, ResetPassword
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
-from micro_projects.community.people.roll import helped, households, resident_actions, search
-from micro_projects.community.people.roll.clue_rules import field_of
+from micro_projects.community.people.roll import assisted_resident, households, resident_actions, search
+from micro_projects.community.people.roll.blind_index_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
 from micro_projects.community.people.roll.resident_rules import REASONS
 from micro_projects.community.people.roll.views import get_managed_community
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require_found
@@ -29,7 +29,7 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
 
-__all__ = ["helped"]
+__all__ = ["assisted_resident"]
 
 
 @bp.post("/c/<place>/roll/find")
@@ -91,7 +91,7 @@ def add_resident_post(place: str) -> Any:
 def _set_grid_choices(form: AddResident | CorrectResidentForm, community: Place) -> None:
     """Set the form's grid choices for the community."""
     form.choose(
-        places.grids(community.id), _("不变") if isinstance(form, CorrectResidentForm) else _("不知道")
+        place_queries.grids(community.id), _("不变") if isinstance(form, CorrectResidentForm) else _("不知道")
     )
 
 
@@ -123,8 +123,10 @@ def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
         place=community,
         listed=listing,
         who=search.get_by_code(community.id, code),
-        reached=codes.reached_by([listing.entry.person_id]),
-        helps=bool(codes.helped_by(get_actor(), community.path, [listing.entry.person_id], now())),
+        reached=activation_queries.reached_by([listing.entry.person_id]),
+        helps=bool(
+            activation_queries.helped_by(get_actor(), community.path, [listing.entry.person_id], now())
+        ),
         other_grids=households.other_grids(listing.entry) if "done" in request.args else [],
         mending=correction_form,
         reasons=REASONS,

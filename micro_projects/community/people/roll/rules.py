@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from micro_projects.community.people.roll.table import HOME
+from micro_projects.community.people.roll.file_columns import HOME
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.tables.kinds import compact, says_none
+from micro_projects.tables.cell_types import compact, says_none
 from micro_projects.tables.rows import Fault, Row
 
 OF_AGE = 18

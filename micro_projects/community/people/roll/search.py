@@ -10,8 +10,8 @@ from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
-from micro_projects.community.people.roll import clue_rules, clues
-from micro_projects.community.people.roll.clue_rules import Interpretation, SearchableDetails
+from micro_projects.community.people.roll import blind_index, blind_index_rules
+from micro_projects.community.people.roll.blind_index_rules import Interpretation, SearchableDetails
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.rules import NO_ENTRY, SHARED_PHONE
 from micro_projects.community.places.models import Place
@@ -71,7 +71,7 @@ def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
     """
     exact_matches = _find_by_full_number(place_id, typed)
     partial_searches = {
-        line: [clue_rules.interpret_word(word) for word in _split_search_words(line)]
+        line: [blind_index_rules.interpret_word(word) for word in _split_search_words(line)]
         for line in typed
         if line not in exact_matches
     }
@@ -82,7 +82,7 @@ def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
         for interpretation in word
         for clue in interpretation.clues
     }
-    ids_by_key = clues.find_entries_by_key(place_id, keys, _MOST_ROWS * len(typed)) if keys else {}
+    ids_by_key = blind_index.find_entries_by_key(place_id, keys, _MOST_ROWS * len(typed)) if keys else {}
     ids = exact_matches | {
         line: _find_ids_matching_all(interpretations, ids_by_key)
         for line, interpretations in partial_searches.items()
@@ -93,12 +93,14 @@ def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
         for entry_id in _rank_candidates(line_ids, partial_searches.get(line, []), ids_by_key)
     }
     rows = _load_entries(RollEntry.id.in_(candidate_ids)) if candidate_ids else {}
-    secrets = clues.decrypt_search_fields([row[0].person_id for row in rows.values()])
+    secrets = blind_index.decrypt_search_fields([row[0].person_id for row in rows.values()])
     results = []
     for line in typed:
         interpretations, hits = partial_searches.get(line, []), []
         for entry_id in (entry_id for entry_id in rows if entry_id in ids[line]):
-            details = clues.build_searchable_details(rows[entry_id][0], secrets[rows[entry_id][0].person_id])
+            details = blind_index.build_searchable_details(
+                rows[entry_id][0], secrets[rows[entry_id][0].person_id]
+            )
             if all(_matches_word(entry_id, details, word, ids_by_key) for word in interpretations):
                 hits.append(_build_hit(rows[entry_id], details))
         more = len(hits) > SHOWN or len(ids[line]) > LOOKED_AT
@@ -187,7 +189,7 @@ def _find_by_full_number(place_id: int, search_texts: Iterable[str]) -> dict[str
     vault, lines = queries.vault(), {}
     for line in search_texts:
         for kind in ("national_id", "phone"):
-            for spelling in {clue_rules.plain(line), line.strip()}:
+            for spelling in {blind_index_rules.plain(line), line.strip()}:
                 lines[vault.index(kind, spelling)] = line
     query = (
         select(PersonSecret.blind_index, RollEntry.id)
@@ -215,9 +217,9 @@ def get_by_code(place_id: int, code: str) -> Hit:
 def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
     """Return the current roll entries with these codes as search results, in two queries."""
     rows = _load_entries(RollEntry.code.in_(codes) & (RollEntry.place_id == place_id))
-    secrets = clues.decrypt_search_fields([row[0].person_id for row in rows.values()])
+    secrets = blind_index.decrypt_search_fields([row[0].person_id for row in rows.values()])
     return [
-        _build_hit(row, clues.build_searchable_details(row[0], secrets[row[0].person_id]))
+        _build_hit(row, blind_index.build_searchable_details(row[0], secrets[row[0].person_id]))
         for row in rows.values()
     ]
 
@@ -243,5 +245,5 @@ def _load_entries(condition: ColumnElement[bool]) -> dict[int, _Row]:
 def _build_hit(row: _Row, details: SearchableDetails) -> Hit:
     """Build a masked search result from a row and its decrypted details."""
     entry, person, login, grid = row
-    phone = clue_rules.plain(details.phone)[-4:]
+    phone = blind_index_rules.plain(details.phone)[-4:]
     return Hit(entry, person.public_name, person.token, login, grid, details.born, details.tail, phone)

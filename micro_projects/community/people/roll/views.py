@@ -8,9 +8,8 @@ from flask import Response, render_template, request
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.roll import chain
-from micro_projects.community.people.roll import file as roll_file
-from micro_projects.community.places import queries as places
+from micro_projects.community.people.roll import batched_import, file_parser
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require
@@ -41,7 +40,7 @@ def roll(place: str) -> Any:
         household=household,
         size=queries.roll_size(community.id),
         imported=request.args.get("imported", type=int),
-        under_way=chain.under_way(community.id),
+        under_way=batched_import.under_way(community.id),
     )
 
 
@@ -49,13 +48,13 @@ def roll(place: str) -> Any:
 @allow("people.roll")
 def roll_sample(place: str) -> Any:
     """Download the CSV template for a roll import."""
-    response = Response("\ufeff" + roll_file.SAMPLE, mimetype="text/csv")
+    response = Response("\ufeff" + file_parser.SAMPLE, mimetype="text/csv")
     save_as(response, "roll.csv")
     return response
 
 
 def get_managed_community(code: str) -> Place:
     """Return the community with this code. Raises `Refused` (403) unless the current user may manage its roll."""
-    community = places.community(code)
+    community = place_queries.community(code)
     require(may(get_actor(), "people.roll", community.id, community.path), NOT_ALLOWED)
     return community

@@ -6,8 +6,8 @@ from typing import Any
 
 from flask import redirect, render_template, request, session, url_for
 
-from micro_projects.community.people.activation.choosing import NEXT
 from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation.password_page import NEXT
 from micro_projects.community.people.activation.queries import open_channels
 from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp

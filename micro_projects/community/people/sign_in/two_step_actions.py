@@ -6,10 +6,10 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Delete, delete, select
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, PersonSecret
-from micro_projects.community.people.sign_in import two_step_rules as rules
+from micro_projects.community.people.sign_in import two_step_rules
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
@@ -27,18 +27,18 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
     another device. `real` is the real time if `now` is a demo's.
     """
     permit(by, "people.two_step", 0, "")
-    step = rules.step_of(secret, typed, real or now) if rules.is_secret(secret) else None
-    require(step is not None, rules.WRONG_CODE)
+    step = two_step_rules.step_of(secret, typed, real or now) if two_step_rules.is_secret(secret) else None
+    require(step is not None, two_step_rules.WRONG_CODE)
     db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
-    recovery_codes = rules.spare_codes()
+    recovery_codes = two_step_rules.spare_codes()
     _store_secret(by.id, SECRET, secret)
     _store_secret(by.id, LAST, str(step))
     db.session.add_all(
         PersonSecret(person_id=by.id, kind=f"{SPARE}_{index}", blind_index=_hash_recovery_code(code))
         for index, code in enumerate(recovery_codes)
     )
-    journal.write_audit_entry(by, "people.two_step", None, now)
+    audit_trail.write_audit_entry(by, "people.two_step", None, now)
     return recovery_codes
 
 
@@ -46,7 +46,7 @@ def stop(by: Actor, now: datetime) -> None:
     """Disable the actor's two-step verification. The caller must check a code first."""
     permit(by, "people.two_step", 0, "")
     forget(by.id)
-    journal.write_audit_entry(by, "people.stop_two_step", None, now)
+    audit_trail.write_audit_entry(by, "people.stop_two_step", None, now)
 
 
 def consume_code(person_id: int, typed: str, now: datetime) -> bool:
@@ -55,7 +55,7 @@ def consume_code(person_id: int, typed: str, now: datetime) -> bool:
     Call inside a write transaction, with the real time.
     """
     secret = queries.secret(person_id, SECRET)
-    step = rules.step_of(secret, typed, now) if secret else None
+    step = two_step_rules.step_of(secret, typed, now) if secret else None
     if step is not None:
         if step <= int(queries.secret(person_id, LAST) or 0):
             return False

@@ -11,13 +11,12 @@ from flask import current_app, redirect, render_template, request, session, url_
 from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import SetUpTwoStep, SignInCode, StopTwoStep
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, compute_wait_minutes
-from micro_projects.community.people.sign_in import two_step_actions as steps
-from micro_projects.community.people.sign_in import two_step_rules as rules
+from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.hostnames import readable
@@ -84,7 +83,7 @@ def complete_sign_in(account: Account, next_page: str, two_steps: int | None = N
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
     start_page = next(
-        filter(None, people_hooks.suggest_start_page.emit(signed_in.actor)), url_for("front.desk")
+        filter(None, people_hookspecs.suggest_start_page.emit(signed_in.actor)), url_for("front.desk")
     )
     return redirect(same_site(next_page, start_page), 303)
 
@@ -136,7 +135,7 @@ def _get_pending_account() -> Account | None:
     account = db.session.get(Account, person_id) if person_id else None
     if account is None or account.epoch != epoch or account.closed_at is not None:
         return None
-    return account if now() - datetime.fromisoformat(since) <= rules.HALF_WAY else None
+    return account if now() - datetime.fromisoformat(since) <= two_step_rules.HALF_WAY else None
 
 
 def _verify_code(person_id: int, code: str) -> int:
@@ -146,12 +145,12 @@ def _verify_code(person_id: int, code: str) -> int:
     """
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:
-        minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.TRIES)
-        is_correct = not minutes and steps.consume_code(person_id, code, real_now())
+        minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, two_step_rules.TRIES)
+        is_correct = not minutes and two_step_actions.consume_code(person_id, code, real_now())
         if not minutes and not is_correct:
             actions.record_attempts([key], at)
     require(not minutes, WAIT, minutes=minutes)
-    require(is_correct, rules.WRONG_CODE)
+    require(is_correct, two_step_rules.WRONG_CODE)
     return int(at.timestamp())
 
 
@@ -160,8 +159,8 @@ def _verify_code(person_id: int, code: str) -> int:
 def two_step() -> Any:
     """Show and process the setup of two-step verification, also for a new phone."""
     form = SetUpTwoStep()
-    if not form.is_submitted() or not rules.is_secret(form.secret.data or ""):
-        form.secret.data = rules.fresh_secret()
+    if not form.is_submitted() or not two_step_rules.is_secret(form.secret.data or ""):
+        form.secret.data = two_step_rules.fresh_secret()
     account = db.session.get_one(Account, get_actor().id)
     if form.validate_on_submit():
         if errors := list_password_errors(account, form.password.data):
@@ -169,7 +168,7 @@ def two_step() -> Any:
         else:
             try:
                 with begin_write() as at:
-                    recovery_codes = steps.set_up(
+                    recovery_codes = two_step_actions.set_up(
                         get_actor(), form.secret.data, form.code.data, at, real_now()
                     )
             except Refused as refused:
@@ -182,7 +181,7 @@ def two_step() -> Any:
     page = render_template(
         "community/people/two_step.html",
         form=form,
-        square=draw_secret_qr_code(rules.address(form.secret.data, account.login, issuer)),
+        square=draw_secret_qr_code(two_step_rules.address(form.secret.data, account.login, issuer)),
         stop=StopTwoStep(formdata=None) if queries.has_two_step(get_actor().id) else None,
         by_city=bool(current_app.extensions["settings"].oidc_issuer),
     )
@@ -205,6 +204,6 @@ def stop_two_step() -> Any:
     """Disable the user's two-step verification after checking a code."""
     _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
-        steps.stop(get_actor(), at)
+        two_step_actions.stop(get_actor(), at)
     login_user(SignedIn(current_user.full, db.session.get_one(Account, get_actor().id).epoch, None))
     return redirect(url_for("people.account"), 303)

@@ -6,10 +6,10 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions, queries
-from micro_projects.community.people import hookspecs as people_hooks
-from micro_projects.community.people.activation import ending
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -47,13 +47,13 @@ def link_wechat(by: Actor, openid: str, now: datetime) -> None:
     permit(by, "people.link_wechat", 0, "")
     require(find_account(openid) is None and not queries.secret(by.id, "wechat"), TAKEN)
     actions.keep_secret(by.id, "wechat", openid)
-    journal.write_audit_entry(by, "people.link_wechat", None, now)
+    audit_trail.write_audit_entry(by, "people.link_wechat", None, now)
     message = build_message(LINKED, alert=True)
-    people_hooks.notify_people.emit([by.id], message, "/account/wechat", now, at_once=True)
+    people_hookspecs.notify_people.emit([by.id], message, "/account/wechat", now, at_once=True)
 
 
 def unlink_wechat(by: Actor, now: datetime) -> None:
     """Remove the link of the actor's account."""
     permit(by, "people.link_wechat", 0, "")
-    ending.end_wechat_link(by.id)
-    journal.write_audit_entry(by, "people.unlink_wechat", None, now)
+    revocation.end_wechat_link(by.id)
+    audit_trail.write_audit_entry(by, "people.unlink_wechat", None, now)

@@ -8,16 +8,16 @@ from sqlalchemy import exists, update
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import clues
-from micro_projects.community.people.roll.sealing import StagedEntries
+from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll.import_encryption import StagedEntries
 from micro_projects.deliberation.viewpoints.closing_actions import anonymise_batch
 from micro_projects.extensions import db
-from micro_projects.voting.opening.actions import DecryptedBallots, _insert_records
+from micro_projects.voting.decryption.actions import DecryptedBallots, _insert_records
 
 
-def write_clues(ready: clues.PreparedIndex, _now: datetime) -> bool:
+def write_clues(ready: blind_index.PreparedIndex, _now: datetime) -> bool:
     """Store the prepared search index of roll entries."""
-    clues.put(ready)
+    blind_index.put(ready)
     return True
 
 

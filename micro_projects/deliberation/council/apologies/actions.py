@@ -7,11 +7,11 @@ from datetime import datetime
 
 from sqlalchemy import delete
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.apologies.models import Apology
-from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.sessions import hall as halls
+from micro_projects.deliberation.council.live.state_updates import in_session
+from micro_projects.deliberation.council.sessions import state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.queries import chairs
 from micro_projects.extensions import db
@@ -30,13 +30,13 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
     """
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may_excuse(by, session, people)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     for person in dict.fromkeys(people):
         require(person in session_state.names, refusals.NO_SUCH_MEMBER)
         require(person not in session_state.here, refusals.ALREADY_HERE)
         if person not in session_state.excused:
             db.session.add(Apology(session_id=session.id, person_id=person, at=now, entered_by=by.id))
-            journal.write_audit_entry(by, "session.excuse", session.ref, now, person=person)
+            audit_trail.write_audit_entry(by, "session.excuse", session.ref, now, person=person)
 
 
 @in_session
@@ -44,11 +44,11 @@ def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], no
     """Withdraw the apologies for absence of the members `people`."""
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may_excuse(by, session, people)
-    for person in halls.load_session_state(session).excused & set(people):
+    for person in state.load_session_state(session).excused & set(people):
         db.session.execute(
             delete(Apology).where(Apology.session_id == session.id, Apology.person_id == person)
         )
-        journal.write_audit_entry(by, "session.come_after_all", session.ref, now, person=person)
+        audit_trail.write_audit_entry(by, "session.come_after_all", session.ref, now, person=person)
 
 
 def _require_may_excuse(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.queries import Member
+from micro_projects.deliberation.council.sessions.state import SessionState
 
 
 class AttendanceForecast(NamedTuple):

@@ -6,7 +6,7 @@ from typing import Any
 
 from flask import request
 
-from micro_projects.deliberation.council.apologies import actions as apology_actions
+from micro_projects.deliberation.council.apologies import actions
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import redirect_to_session, ticked_or_me
 from micro_projects.deliberation.council.sessions import queries
@@ -21,7 +21,7 @@ def excuse(code: str) -> Any:
     """Record or withdraw an apology for absence, for the current member or the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
-    action = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse
+    action = actions.come_after_all if "after_all" in request.form else actions.excuse
     with begin_write() as at:
         action(get_actor(), session, people, at)
     return redirect_to_session(code, for_self)

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -20,10 +20,10 @@ from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.committee.rules import COMMITTEE, MAY
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.hall import typed_text
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.disclosure.facts.own_parts import mark_person_name
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.deliberation.council.sessions.state import typed_text
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -71,7 +71,7 @@ def draft(
     require(allowed and set(allowed) <= MAY.keys(), committee_rules.NO_PURPOSE)
     require(until_on > today, committee_rules.WRONG_UNTIL)
     number = committee_queries.next_number(place.code, today.year)
-    subject = journal.new_subject(
+    subject = audit_trail.new_subject(
         StandingCommittee.KIND, f"{place.code}-{today.year}-CC{number:02d}", place.id, place.path
     )
     row = StandingCommittee(
@@ -88,7 +88,7 @@ def draft(
     db.session.add_all(CommitteeMember(committee_id=row.id, person_id=person_id) for person_id in member_ids)
     db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=purpose) for purpose in allowed)
     db.session.flush()
-    journal.write_audit_entry(by, "committee.draft", row.ref, now, members=len(member_ids))
+    audit_trail.write_audit_entry(by, "committee.draft", row.ref, now, members=len(member_ids))
     return row
 
 
@@ -96,7 +96,7 @@ def withdraw(by: Actor, place: Place, now: datetime) -> None:
     """Withdraw the community's pending committee draft. Raises `Refused` (404) if there is none."""
     permit(by, "committee.draft", place.id, place.path)
     drafted = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
-    journal.apply_transition(drafted.row, COMMITTEE, "drop", by=by, at=now)
+    audit_trail.apply_transition(drafted.row, COMMITTEE, "drop", by=by, at=now)
 
 
 def list_due_establishment(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -129,13 +129,13 @@ def apply_establishment_vote(subject_id: int, choice: str, by: Actor, now: datet
     drafted = committee_queries.get_committee(subject_id)
     row = drafted.row
     if choice != "carry":
-        journal.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
+        audit_trail.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
         return
     previous = committee_queries.find_established(row.place_id)
     if previous is not None:
-        journal.apply_transition(previous, COMMITTEE, "replace", by=by, at=now)
+        audit_trail.apply_transition(previous, COMMITTEE, "replace", by=by, at=now)
         _cancel_future_sessions(previous, by, now)
-    journal.apply_transition(row, COMMITTEE, "set", by=by, at=now)
+    audit_trail.apply_transition(row, COMMITTEE, "set", by=by, at=now)
     _disclose_committee(drafted, now)
 
 
@@ -200,6 +200,6 @@ def report_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
     if db.session.get(CommitteeReport, subject_id) is None:
         db.session.add(CommitteeReport(session_id=subject_id, heard_at=now))
         db.session.flush()
-        journal.write_audit_entry(
+        audit_trail.write_audit_entry(
             by, "committee.report", Subject(CouncilSession.KIND, subject_id), now, choice=choice
         )

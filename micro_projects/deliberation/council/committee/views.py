@@ -7,12 +7,11 @@ from typing import Any
 from flask import redirect, render_template, url_for
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.committee import actions as committee_actions
+from micro_projects.deliberation.council.committee import actions, rules
 from micro_projects.deliberation.council.committee import queries as committee_queries
-from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.seats.forms import DraftCommittee
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.sessions import queries
@@ -30,7 +29,7 @@ from micro_projects.web.transactions import begin_write
 @allow("council.read")
 def committee(place: str) -> Any:
     """Show a community's standing committee: members, mandate, sessions and any pending draft."""
-    community = places.community(place)
+    community = place_queries.community(place)
     members = queries.members(community.id, today())
     committees = [
         committee_queries.as_named(candidate, members) for candidate in committee_queries.all_of(community.id)
@@ -50,12 +49,12 @@ def committee(place: str) -> Any:
         current=current,
         draft=draft,
         earlier=[candidate for candidate in committees if candidate.row.state in ("replaced", "dropped")],
-        running=current is not None and committee_rules.is_within_term(current.row.until_on, today()),
+        running=current is not None and rules.is_within_term(current.row.until_on, today()),
         sessions=committee_queries.sessions(community.id),
         unreported={session.id for session in committee_queries.unreported(community.id)},
         most=committee_queries.MOST_SESSIONS,
-        words=committee_rules.MAY,
-        states=committee_rules.COMMITTEE_STATES,
+        words=rules.MAY,
+        states=rules.COMMITTEE_STATES,
         may_draft=may(get_actor_or_none(), "committee.draft", community.id, community.path),
     )
 
@@ -64,7 +63,7 @@ def committee(place: str) -> Any:
 @allow("committee.draft")
 def draft_committee(place: str) -> Any:
     """Show or submit the form for drafting a standing committee."""
-    community, form = places.community(place), DraftCommittee()
+    community, form = place_queries.community(place), DraftCommittee()
     require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)
     by_token = {member.token: member for member in queries.members(community.id, today())}
     form.members.choices = [
@@ -73,7 +72,7 @@ def draft_committee(place: str) -> Any:
     ]
     return handle_form(
         form,
-        lambda at: committee_actions.draft(
+        lambda at: actions.draft(
             get_actor(),
             community,
             [by_token[token].person_id for token in form.members.data or ()],
@@ -96,9 +95,9 @@ def _render_draft_page(place: Place, form: DraftCommittee, extra: Any = None) ->
 @allow("committee.draft")
 def withdraw_committee(place: str) -> Any:
     """Withdraw the pending committee draft, provided that it is still the one the page showed."""
-    community = places.community(place)
+    community = place_queries.community(place)
     with begin_write() as at:
         if waiting := committee_queries.drafted(community.id):
             require_unchanged(waiting.row.id)
-        committee_actions.withdraw(get_actor(), community, at)
+        actions.withdraw(get_actor(), community, at)
     return redirect(url_for("council.committee", place=place), 303)

@@ -8,36 +8,36 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal import interested
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail import interested_parties
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db import bulk
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.convening import rules as convening_rules
-from micro_projects.deliberation.council.convening import upcoming
-from micro_projects.deliberation.council.live import now as live
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.convening import upcoming_motions
+from micro_projects.deliberation.council.live import state_updates
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.recusals.actions import find_all_recusals
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
+from micro_projects.deliberation.council.sessions import petition_queries, queries, rules
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED, TOPIC, new_item, url
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.proposals.proposal import notifications as proposal_letters
+from micro_projects.proposals.proposal import notifications as proposal_notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -71,10 +71,10 @@ def undecided(place_id: int, now: datetime) -> list[DueMotion]:
     """
     due_now = [
         DueMotion(purpose, due)
-        for purpose in cycle_hooks.list_due_motions.kinds()
-        for due in cycle_hooks.list_due_motions(purpose, place_id, now)
+        for purpose in cycle_hookspecs.list_due_motions.kinds()
+        for due in cycle_hookspecs.list_due_motions(purpose, place_id, now)
     ]
-    return due_now + [DueMotion(*pair) for pair in upcoming.list_upcoming_motions(place_id)]
+    return due_now + [DueMotion(*pair) for pair in upcoming_motions.list_upcoming_motions(place_id)]
 
 
 def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
@@ -111,12 +111,12 @@ def convene(
     board = (
         committee_limits.require_committee(place, starts_at.astimezone(ZONE).date()) if committee else None
     )
-    petitions = [] if board else requirement_queries.unmet(place.id)
+    petitions = [] if board else petition_queries.unmet(place.id)
     form = "committee" if board else "council"
     _require_may_convene(
         by, place, form, third=third, overdue=any(petition.overdue_at for petition in petitions)
     )
-    ruleset = cycles.ruleset_of(place.id)
+    ruleset = cycle_queries.ruleset_of(place.id)
     require(
         rules.called_in_time(now, starts_at, ruleset.convene_days),
         refusals.TOO_LATE_TO_CALL,
@@ -129,7 +129,11 @@ def convene(
         motion.due.earliest for motion in due if motion.due.earliest and not motion.is_ready_by(starts_at)
     ]
     due = [motion for motion in due if motion.is_ready_by(starts_at)]
-    require(due or all_topics or not too_early, upcoming.BEFORE_NOTICE, starts=min(too_early, default=None))
+    require(
+        due or all_topics or not too_early,
+        upcoming_motions.BEFORE_NOTICE,
+        starts=min(too_early, default=None),
+    )
     require(due or all_topics, refusals.EMPTY_AGENDA)
     session = _create_session(
         by,
@@ -148,13 +152,13 @@ def convene(
     for requirement in petitions:
         requirement.session_id = session.id
         if requirement.state == "reached":
-            journal.apply_transition(
+            audit_trail.apply_transition(
                 requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code
             )
-    journal.write_audit_entry(by, "session.convene", session.ref, now, items=len(items), third=third)
+    audit_trail.write_audit_entry(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
     _announce_session(session, items, [(motion, (left_out or {})[motion.key]) for motion in omitted], now)
-    live.publish_called(session, items, now)
+    state_updates.publish_called(session, items, now)
     return session
 
 
@@ -169,13 +173,15 @@ def _create_session(
     code = f"{place.code}-{year}-S{queries.next_number(place.code, year):02d}"
     open_cycles = [
         candidate
-        for candidate in cycles.of_subjects([motion.due.subject.id for motion in due]).values()
+        for candidate in cycle_queries.of_subjects([motion.due.subject.id for motion in due]).values()
         if candidate.state == "open"
     ]
     cycle = (
-        max(open_cycles, key=lambda candidate: candidate.ordinal) if open_cycles else cycles.current(place.id)
+        max(open_cycles, key=lambda candidate: candidate.ordinal)
+        if open_cycles
+        else cycle_queries.current(place.id)
     )
-    subject = journal.new_subject("session", code, place.id, place.path, cycle.id if cycle else None)
+    subject = audit_trail.new_subject("session", code, place.id, place.path, cycle.id if cycle else None)
     session = CouncilSession(
         id=subject.id,
         subject=subject,
@@ -281,7 +287,9 @@ def add_items(
 
 def _notify_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
     """Notify the authors of proposals on the agenda, who may attend and speak."""
-    authors = interested.in_any(motion.due.subject for motion in due if motion.due.subject.kind == "proposal")
+    authors = interested_parties.in_any(
+        motion.due.subject for motion in due if motion.due.subject.kind == "proposal"
+    )
     starts = {"moment": session.starts_at.isoformat()}
     message = Sentence(
         notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue}
@@ -295,18 +303,18 @@ def pass_on_to_appellants(
     """Ask community workers to relay `msgid` to appellants on the agenda whom notifications cannot reach."""
     if ids := [item.subject_id for item in items if item.purpose == APPEAL]:
         appealed = db.session.scalars(select(Proposal).where(Proposal.id.in_(ids))).all()
-        proposal_letters.pass_on(appealed, msgid, now, at=session.starts_at, venue=session.venue)
+        proposal_notifications.pass_on(appealed, msgid, now, at=session.starts_at, venue=session.venue)
 
 
 def _load_subject_urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
     """Return the page URL of each due motion's subject, where it has one."""
     urls: dict[Subject, str] = {}
     for kind in sorted({motion.due.subject.kind for motion in due}):
-        if letter_hooks.describe_subjects.is_implemented(kind):
+        if inbox_hookspecs.describe_subjects.is_implemented(kind):
             ids = [motion.due.subject.id for motion in due if motion.due.subject.kind == kind]
             urls |= {
                 Subject(kind, id_): description.url
-                for id_, description in letter_hooks.describe_subjects(kind, ids).items()
+                for id_, description in inbox_hookspecs.describe_subjects(kind, ids).items()
             }
     return urls
 
@@ -385,7 +393,7 @@ def list_people_to_notify(session: CouncilSession) -> list[int]:
     ]
     people = [member.person_id for member in member_queries.members_of(session)]
     people += [observer.row.person_id for observer in observer_queries.observers(session)]
-    return list(dict.fromkeys([*people, *sorted(interested.in_any(proposals))]))
+    return list(dict.fromkeys([*people, *sorted(interested_parties.in_any(proposals))]))
 
 
 def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
@@ -403,7 +411,7 @@ def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> No
 def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
     """Cancel a session, publish the reason and notify those concerned. The caller must check the permission."""
     session.cancelled_reason = reason
-    journal.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
+    audit_trail.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
     facts = {"session": session.code, "reason": reason}
     inbox.send_notification(
         list_people_to_notify(session),

@@ -7,15 +7,14 @@ from typing import Any, NamedTuple
 from flask import render_template
 
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council.convening import supplement as convening_supplement
-from micro_projects.deliberation.council.motions.office_queries import barred_choices
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.council.convening import agenda_additions
+from micro_projects.deliberation.council.motions.queries import barred_choices
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
-from micro_projects.deliberation.council.requirements.models import Petition
-from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, requirement_queries, wording
+from micro_projects.deliberation.council.petitions.models import Petition
+from micro_projects.deliberation.council.petitions.rules import MEMBERS, RESIDENTS
+from micro_projects.deliberation.council.sessions import petition_queries, queries, state, stored_messages
 from micro_projects.deliberation.council.sessions.forms import (
     AssistedResidentForm,
     MoveSession,
@@ -48,9 +47,9 @@ def sessions_page(community: Place, form: PetitionForm | None = None, extra: lis
     """Render a community's session list and open petitions, with a submitted `form` and its errors `extra`, if any."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
     actor = get_actor_or_none()
-    petitions = {line[0].by: line for line in requirement_queries.requirements(community.id)}
+    petitions = {line[0].by: line for line in petition_queries.requirements(community.id)}
     signed_ids = (
-        requirement_queries.signed_by(actor.person_id, [line[0].id for line in petitions.values()])
+        petition_queries.signed_by(actor.person_id, [line[0].id for line in petitions.values()])
         if actor
         else set()
     )
@@ -77,7 +76,7 @@ def sessions_page(community: Place, form: PetitionForm | None = None, extra: lis
                 extra if was_submitted else None,
             )
         )
-    ruleset = cycles.ruleset_of(community.id)
+    ruleset = cycle_queries.ruleset_of(community.id)
     return render_template(
         "deliberation/council/convening/sessions.html",
         place=community,
@@ -105,7 +104,7 @@ def _build_reschedule_form(session: CouncilSession) -> MoveSession:
 
 
 def _build_office_decision_forms(
-    session_state: halls.SessionState, submitted: OfficeDecision | None, number: int | None
+    session_state: state.SessionState, submitted: OfficeDecision | None, number: int | None
 ) -> dict[int, OfficeDecision]:
     """Return a decision form for each motion referred to the sub-district, keyed by motion number.
 
@@ -124,7 +123,7 @@ def session_page(code: str, **forms: Any) -> str:
     """Render a session's public page; `forms` overrides the blank forms with submitted ones and their errors."""
     session, place = queries.session_and_place(code)
     actor = get_actor_or_none()
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     context = {
         "moving": _build_reschedule_form(session),
         "cancel": Reason(None),
@@ -142,7 +141,7 @@ def session_page(code: str, **forms: Any) -> str:
         hall=session_state,
         count=session_state.count(),
         offices=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
         chairs=may(actor, "session.open", place.id, place.path),
         seated=bool(actor and actor.person_id in session_state.names),
         decides=decides,
@@ -159,7 +158,7 @@ def session_page(code: str, **forms: Any) -> str:
         at_counter=bool(actor and actor.holds(frozenset({"worker"}), place.path)),
         sees_observers=may(actor, "observer.see", place.id, place.path),
         may_add=may(actor, "session.supplement", place.id, place.path)
-        and convening_supplement.may_add(session, at),
+        and agenda_additions.may_add(session, at),
         minutes_ready=session.state in ("minutes_drafted", "stood"),
         **context,
     )

@@ -10,8 +10,8 @@ from flask_babel import gettext as _
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, wording
+from micro_projects.deliberation.council.sessions import queries, stored_messages
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.web.access import allow
 from micro_projects.web.formatting import moment
@@ -70,12 +70,17 @@ def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
 def _build_agenda(code: str) -> Document:
     """Build the printable agenda of the session with this code."""
     session, place = queries.session_and_place(code)
-    items = halls.load_session_state(session).items
-    texts = [wording.format_stored_message(item.title, item.title_facts) for item in items]
+    items = session_state.load_session_state(session).items
+    texts = [stored_messages.format_stored_message(item.title, item.title_facts) for item in items]
     motions = [
         [
             *(
-                [_("将表决的动议：%(text)s", text=wording.format_stored_message(item.text, item.text_facts))]
+                [
+                    _(
+                        "将表决的动议：%(text)s",
+                        text=stored_messages.format_stored_message(item.text, item.text_facts),
+                    )
+                ]
                 if item.purpose != "free"
                 else []
             ),
@@ -130,7 +135,7 @@ def _build_minutes(code: str) -> Document:
     """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
-    paragraphs = wording.paragraphs_shown(minutes)
+    paragraphs = stored_messages.paragraphs_shown(minutes)
     corrections = [] if minutes.is_withheld else queries.suggestions(session.id)
     notes = [
         [_format_correction(correction) for correction in corrections if correction.row.paragraph == number]
@@ -138,9 +143,9 @@ def _build_minutes(code: str) -> Document:
     ]
     signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
-    late = [documents.prose(_("未按期签署"))] if wording.is_late(minutes, drafted) else []
+    late = [documents.prose(_("未按期签署"))] if stored_messages.is_late(minutes, drafted) else []
     pieces = [
-        documents.lead(wording.format_minutes_status(minutes, drafted)),
+        documents.lead(stored_messages.format_minutes_status(minutes, drafted)),
         *late,
         _build_session_facts(session),
         documents.numbered(paragraphs, notes),

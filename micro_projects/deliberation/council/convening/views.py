@@ -8,27 +8,25 @@ from typing import Any, NamedTuple
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
-from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.council.convening import actions, agenda_additions, rules
 from micro_projects.deliberation.council.convening import queries as convening_queries
-from micro_projects.deliberation.council.convening import rules as convening_rules
-from micro_projects.deliberation.council.convening import supplement as convening_supplement
 from micro_projects.deliberation.council.convening.actions import DueMotion
-from micro_projects.deliberation.council.sessions import queries, requirement_queries, wording
+from micro_projects.deliberation.council.sessions import petition_queries, queries, stored_messages
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
 from micro_projects.deliberation.council.sessions.rules import FREE
-from micro_projects.disclosure.redactions.telling import WITHHELD
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import adds_nothing
-from micro_projects.proposals.proposal.withheld import redact_versions
+from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_typed_integer
@@ -64,18 +62,18 @@ def convene(place: str) -> Any:
 
 def _get_permitted_community(place: str) -> Place:
     """Return the community with this code; raises `Refused` unless the user may convene its sessions."""
-    community = places.community(place)
+    community = place_queries.community(place)
     require(may(get_actor(), "session.convene", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _render_convene_page(community: Place, form: Convene, extra: list[str] | None = None) -> str:
     """Render the form for convening a session, with the motions and topics waiting for the agenda."""
-    ruleset = cycles.ruleset_of(community.id)
+    ruleset = cycle_queries.ruleset_of(community.id)
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     for_committee = board is not None and bool(form.committee.data)
-    due = convening_actions.waiting(community.id, board if for_committee else None, now())
-    petitions = [] if for_committee else requirement_queries.unmet(community.id)
+    due = actions.waiting(community.id, board if for_committee else None, now())
+    petitions = [] if for_committee else petition_queries.unmet(community.id)
     carried_topics, earliest = [], days_ahead(now(), ruleset.convene_days)
     if not for_committee and form.topics.data is None and request.method != "POST":
         excluded_topics = {WITHHELD, *(petition.topic for petition in petitions)}
@@ -105,7 +103,7 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
         ),
         committee=board,
         officer=get_actor().holds(frozenset({"officer"}), community.path),
-        shown=wording.sentence_shown,
+        shown=stored_messages.sentence_shown,
     )
 
 
@@ -114,7 +112,7 @@ def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:
     submitted = request.form
     return AgendaFormRow(
         due,
-        due.purpose in convening_rules.OPTIONAL,
+        due.purpose in rules.OPTIONAL,
         submitted.get(NUMBER + due.key, str(position))[:4],
         OUT + due.key in submitted,
         submitted.get(WHY + due.key, ""),
@@ -129,7 +127,7 @@ def convene_post(place: str) -> Any:
     form = Convene()
     return handle_form(
         form,
-        lambda at, _waits: convening_actions.convene(
+        lambda at, _waits: actions.convene(
             get_actor(),
             community,
             form.when(),
@@ -145,7 +143,7 @@ def convene_post(place: str) -> Any:
         lambda refused: _render_convene_page(community, form, format_refusal_lines(refused)),
         lambda session: url_for("council.session", code=session.code),
         # Compile every package's queries before taking the write lock; `convene` runs them again.
-        ahead=lambda: convening_actions.due_motions(community.id, now()),
+        ahead=lambda: actions.due_motions(community.id, now()),
         within=publish,
     )
 
@@ -191,7 +189,7 @@ def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None
     """Render the form for adding items to a session's agenda; raises `Refused` without permission."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
-    ruleset = cycles.ruleset_of(place.id)
+    ruleset = cycle_queries.ruleset_of(place.id)
     board = committee_queries.get_committee(session.committee_id) if session.committee_id else None
     return render_template(
         "deliberation/council/convening/supplement.html",
@@ -199,12 +197,12 @@ def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None
         place=place,
         form=form,
         extra=extra,
-        due=convening_actions.waiting(place.id, board, now()),
+        due=actions.waiting(place.id, board, now()),
         takes_topics=committee_limits.takes_topics(session),
         picked=set(request.form.getlist("item")),
         until=session.starts_at - timedelta(days=ruleset.convene_days),
-        in_time=convening_supplement.may_add(session, now()),
-        shown=wording.sentence_shown,
+        in_time=agenda_additions.may_add(session, now()),
+        shown=stored_messages.sentence_shown,
     )
 
 
@@ -215,7 +213,7 @@ def supplement_post(code: str) -> Any:
     form = Supplement()
     return handle_form(
         form,
-        lambda at: convening_supplement.supplement(
+        lambda at: agenda_additions.supplement(
             get_actor(), queries.session(code), request.form.getlist("item"), form.topic_lines(), at
         ),
         lambda refused: _render_supplement_page(code, form, format_refusal_lines(refused)),
@@ -229,7 +227,7 @@ def supplement_post(code: str) -> Any:
 def papers(code: str) -> Any:
     """Show each agenda item's papers as they were circulated."""
     session, place = queries.session_and_place(code)
-    circulated = convening_supplement.papers(session, now())
+    circulated = agenda_additions.papers(session, now())
     versions = [paper.version for paper in circulated if paper.version]
     return render_template(
         "deliberation/council/convening/papers.html",
@@ -237,5 +235,5 @@ def papers(code: str) -> Any:
         place=place,
         papers=circulated,
         texts=dict(zip(versions, redact_versions(versions), strict=True)),
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
     )

@@ -6,11 +6,10 @@ from datetime import datetime
 
 from flask import current_app
 
-from micro_projects.deliberation.council.live import door_rules
-from micro_projects.deliberation.council.live import refusals as live_refusals
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.live import door_rules, refusals
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.sessions import actions
-from micro_projects.deliberation.council.sessions import hall as halls
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -24,12 +23,12 @@ def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetim
     Raises `Refused` unless `scan` is their own recent scan token.
     """
     permit(by, "session.check_in_at_door", session.place_id, session.path)
-    require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
+    require(session.state in ("checking_in", "open"), refusals.NOT_CHECKING_IN)
     require(
         door_rules.is_valid_scan(secret(), session.code, by.id, scan, now),
-        live_refusals.DOOR_CODE_OLD,
+        refusals.DOOR_CODE_OLD,
     )
-    actions.record_presence(by, halls.load_session_state(session), by.id, "in_person", now)
+    actions.record_presence(by, session_state.load_session_state(session), by.id, "in_person", now)
 
 
 def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str:
@@ -38,7 +37,7 @@ def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str
     Raises `Refused` if the code is wrong or expired.
     """
     permit(by, "session.check_in_at_door", session.place_id, session.path)
-    require(door_rules.is_valid_code(secret(), session.code, code, now), live_refusals.DOOR_CODE_OLD)
+    require(door_rules.is_valid_code(secret(), session.code, code, now), refusals.DOOR_CODE_OLD)
     return door_rules.scan(secret(), session.code, by.id, now)
 
 

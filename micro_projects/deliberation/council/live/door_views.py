@@ -8,9 +8,7 @@ from flask import Response, current_app, redirect, render_template, request, url
 
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live import door_actions, door_rules
-from micro_projects.deliberation.council.live import refusals as live_refusals
-from micro_projects.deliberation.council.live import watch as live_watch
+from micro_projects.deliberation.council.live import door_actions, door_rules, refusals, state_cache
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
@@ -37,7 +35,7 @@ def door(code: str) -> Any:
         session=session,
         place=place,
         slot=_get_current_slot(),
-        **live_watch.build_template_context(code),
+        **state_cache.build_template_context(code),
     )
 
 
@@ -65,7 +63,7 @@ def door_code(code: str) -> Any:
 def scanned(code: str, given: str) -> Any:
     """Verify a scanned door code and show the button that confirms check-in."""
     session, place = queries.session_and_place(code)
-    require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
+    require(session.state in ("checking_in", "open"), refusals.NOT_CHECKING_IN)
     scan = door_actions.scan_of(get_actor(), session, given, now())
     return render_template("deliberation/council/live/scanned.html", session=session, place=place, scan=scan)
 

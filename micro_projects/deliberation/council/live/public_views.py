@@ -8,7 +8,7 @@ from typing import Any
 from flask import Response, render_template, request
 
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live import watch as live_watch
+from micro_projects.deliberation.council.live import state_cache
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -31,7 +31,7 @@ def live_page(code: str) -> Any:
 def _render_live_page(template: str, code: str) -> str:
     """Render `template` with the live state of the session with this code."""
     session, place = queries.session_and_place(code)
-    return render_template(template, session=session, place=place, **live_watch.build_template_context(code))
+    return render_template(template, session=session, place=place, **state_cache.build_template_context(code))
 
 
 @bp.get("/sessions/<code>/state")
@@ -42,13 +42,13 @@ def state(code: str) -> Any:
     Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` query
     argument of ``wall`` or ``phone`` adds that view's rendered HTML.
     """
-    snapshot, view = live_watch.newest(code), request.args.get("view", "")
+    snapshot, view = state_cache.newest(code), request.args.get("view", "")
     tag = snapshot.tag_shown
     response = Response(status=304)
     if not request.if_none_match.contains(tag):
         fields = [f'"version":{snapshot.version}', f'"tag":{json.dumps(tag)}']
         fields += [f'"now":{json.dumps(now().isoformat())}', f'"state":{snapshot.text}']
-        if view in live_watch.VIEWS:
+        if view in state_cache.VIEWS:
             fields.append(f'"html":{json.dumps(str(snapshot.html(view)), ensure_ascii=False)}')
         response = Response("{" + ",".join(fields) + "}", mimetype="application/json")
     response.set_etag(tag)

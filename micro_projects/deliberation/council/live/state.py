@@ -9,10 +9,10 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
-from micro_projects.deliberation.council.speaking.models import Speech
-from micro_projects.deliberation.council.speaking.queries import Floor
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.speeches.models import Speech
+from micro_projects.deliberation.council.speeches.queries import Floor
 
 RUNNING = ("convened", "checking_in", "open")
 

@@ -13,15 +13,13 @@ from micro_projects.deliberation.council.apologies import queries as apology_que
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.convening import actions as convening_actions
-from micro_projects.deliberation.council.convening import moving
+from micro_projects.deliberation.council.convening import rescheduling
 from micro_projects.deliberation.council.convening.pages import session_page
-from micro_projects.deliberation.council.live import now as live
-from micro_projects.deliberation.council.live import watch as live_watch
+from micro_projects.deliberation.council.live import state_cache, state_updates
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import actions, queries, rules, wording
-from micro_projects.deliberation.council.sessions import hall as halls
+from micro_projects.deliberation.council.sessions import actions, queries, rules, state, stored_messages
 from micro_projects.deliberation.council.sessions.forms import Move, MoveSession, Reason, Recuse
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require, require_found
@@ -48,15 +46,15 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
     """Render the chair's control page for a session; raises `Refused` unless the user may chair it."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.chair", place.id, place.path), NOT_ALLOWED)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     return render_template(
         "deliberation/council/live/chair.html",
         session=session,
         place=place,
         hall=session_state,
-        **live_watch.build_template_context(code),
+        **state_cache.build_template_context(code),
         count=session_state.count(),
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
         mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
         move=move or Move(None),
@@ -79,16 +77,16 @@ def seat(code: str) -> Any:
 def seat_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
     """Render a member's own page for a session; raises `Refused` if the user is not one of its members."""
     session, place = queries.session_and_place(code)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(get_actor().id in session_state.names, refusals.NO_SUCH_MEMBER)
     return render_template(
         "deliberation/council/live/seat.html",
         session=session,
         place=place,
         hall=session_state,
-        **live_watch.build_template_context(code),
+        **state_cache.build_template_context(code),
         count=session_state.count(),
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
         mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
         own=get_actor().id,
@@ -197,7 +195,7 @@ def leave(code: str) -> Any:
     """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
-    with begin_write() as at, live.batch_commands(get_actor(), session, at):
+    with begin_write() as at, state_updates.batch_commands(get_actor(), session, at):
         for person in people:
             actions.leave(get_actor(), session, person, at)
     return redirect_to_session(code, for_self)
@@ -284,7 +282,7 @@ def move_session(code: str) -> Any:
     session, form = queries.session(code), MoveSession()
     return handle_form(
         form,
-        lambda at: moving.move(
+        lambda at: rescheduling.move(
             get_actor(), session, form.when(), form.venue.data, form.online.data or "", form.reason.data, at
         ),
         lambda refused: session_page(code, moving=form, extra=format_refusal_lines(refused)),

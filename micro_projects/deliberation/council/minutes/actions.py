@@ -9,24 +9,23 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people.queries import actor
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.deliberation.council.sessions.wording import chinese, without_chair
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
-from micro_projects.disclosure.facts.own_parts import mark_user_text
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.deliberation.council.sessions.stored_messages import chinese, without_chair
+from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -75,7 +74,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
 
     The chair becomes a signer; so do the attending members if there are too few for a random draw.
     """
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     minutes = _store_draft(by, session_state, now)
     assert session.chair_id is not None
     people = [*session_state.came, session.chair_id]
@@ -91,7 +90,7 @@ def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now:
 
     The paper is already signed, so these two stand in for the drawn signers.
     """
-    minutes = _store_draft(chair, halls.load_session_state(session), now)
+    minutes = _store_draft(chair, state.load_session_state(session), now)
     _add_signer(minutes, by.id, "member")
     text_hash = hash_of(text_of(minutes, []))
     for signer in (chair, by):
@@ -99,7 +98,7 @@ def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now:
     _finalize_minutes(by, session, minutes, "sign", now)
 
 
-def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) -> Minutes:
+def _store_draft(by: Actor, session_state: state.SessionState, now: datetime) -> Minutes:
     """Generate, store and return a session's draft minutes, with the chair as their first signer."""
     session = session_state.session
     paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, session_state))]
@@ -115,16 +114,16 @@ def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) ->
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    journal.apply_transition(session, rules.SESSION, "draft", by=by, at=now)
+    audit_trail.apply_transition(session, rules.SESSION, "draft", by=by, at=now)
     return minutes
 
 
 def _compute_signing_deadline(session: CouncilSession, now: datetime) -> datetime:
     """Return the deadline for signing the session's minutes, counted from `now`."""
-    return places.due_after(now, session.minutes_days)
+    return place_queries.due_after(now, session.minutes_days)
 
 
-def _list_eligible_signers(session_state: halls.SessionState, minutes: Minutes) -> list[int]:
+def _list_eligible_signers(session_state: state.SessionState, minutes: Minutes) -> list[int]:
     """Return the person ids eligible to be drawn as signers: attendees other than the chair.
 
     A second round excludes the first round's signers if enough others remain.
@@ -150,7 +149,7 @@ def announce_signer_draw(
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted" and minutes.lot_id is None, refusals.LOT_NAMED)
     require(due_at is None or due_at > now, refusals.NUMBER_PAST)
-    people = _list_eligible_signers(halls.load_session_state(session), minutes)
+    people = _list_eligible_signers(state.load_session_state(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
     return _prepare_signer_draw(
         by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now
@@ -172,7 +171,7 @@ def _prepare_signer_draw(
     sitting = {member.person_id for member in queries.members(session.place_id, now.astimezone(ZONE).date())}
     in_office = [person_id for person_id in people if person_id in sitting]
     candidates = in_office if len(in_office) >= rules.SIGNERS else people
-    draw = lots.prepare(by, LOT_PURPOSE, session.subject, candidates, source, due_at, now)
+    draw = random_draws.prepare(by, LOT_PURPOSE, session.subject, candidates, source, due_at, now)
     minutes.lot_id = draw.id
     return draw
 
@@ -188,7 +187,7 @@ def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime)
     draw = require_found(
         db.session.get(RandomDraw, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT
     )
-    return lots.enter_number(by, draw, number, now)
+    return random_draws.enter_number(by, draw, number, now)
 
 
 def signers_drawn(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
@@ -251,7 +250,7 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
     )
     db.session.add(suggestion)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "minutes.suggest", session.ref, now, number=suggestion.number, paragraph=paragraph
     )
     return suggestion
@@ -281,7 +280,7 @@ def decide_suggestion(
     suggestion.state = "accepted" if accept else "rejected"
     suggestion.decided_by, suggestion.decided_at, suggestion.note = by.id, now, note
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "minutes.decide_suggestion", session.ref, now, number=number, accepted=accept
     )
 
@@ -332,7 +331,7 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     require(all(line.text_hash != text_hash for line in own_lines), refusals.ALREADY_SIGNED)
     db.session.add(Signature(session_id=session.id, person_id=by.id, text_hash=text_hash, at=now))
     db.session.flush()
-    journal.write_audit_entry(by, "minutes.sign", session.ref, now, text=text_hash.hex())
+    audit_trail.write_audit_entry(by, "minutes.sign", session.ref, now, text=text_hash.hex())
     return _finalize_if_signed(by, session, minutes, text_hash, "sign", now)
 
 
@@ -352,7 +351,7 @@ def _finalize_if_signed(
     if any(signer.part == "member" for signer in missing):
         return False
     if drawn < rules.SIGNERS and drawn < len(
-        _list_eligible_signers(halls.load_session_state(session), minutes)
+        _list_eligible_signers(state.load_session_state(session), minutes)
     ):
         return False
     for chair in missing:
@@ -384,13 +383,13 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    people = _list_eligible_signers(halls.load_session_state(session), minutes)
+    people = _list_eligible_signers(state.load_session_state(session), minutes)
     if len(people) <= rules.SIGNERS:
         _appoint_signers(session, minutes, people, now)
     else:
         # The first draw's number is public by now, so a new one is needed.
-        _prepare_signer_draw(by, session, minutes, people, DICE, places.due_after(now, 1), now)
-    journal.write_audit_entry(by, "minutes.redraw", session.ref, now)
+        _prepare_signer_draw(by, session, minutes, people, DICE, place_queries.due_after(now, 1), now)
+    audit_trail.write_audit_entry(by, "minutes.redraw", session.ref, now)
 
 
 def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
@@ -398,10 +397,10 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
     `minutes_finalized`, which the public notice of the deliberation waits for.
     """
     minutes.stood_at = now
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     decided = _list_finalized_motions(session_state)
     corrections = queries.suggestions(session.id)
-    journal.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
+    audit_trail.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
     counts = {
         "session": session.code,
         "decided": len(decided),
@@ -430,10 +429,10 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
         f"/sessions/{session.code}/minutes",
         now,
     )
-    discussion_hooks.minutes_finalized.emit(session, decided, by, now)
+    discussion_hookspecs.minutes_finalized.emit(session, decided, by, now)
 
 
-def _list_finalized_motions(session_state: halls.SessionState) -> list[FinalizedMotion]:
+def _list_finalized_motions(session_state: state.SessionState) -> list[FinalizedMotion]:
     """Return the outcome and vote counts of each motion that decided an agenda item."""
     return [
         FinalizedMotion(
@@ -461,7 +460,7 @@ def _build_correction_facts(correction: queries.Correction) -> dict[str, Any]:
 
 
 def _build_motion_facts(
-    session_state: halls.SessionState, item: Any, motion: Any, choice: str
+    session_state: state.SessionState, item: Any, motion: Any, choice: str
 ) -> dict[str, Any]:
     """Return the public log facts for a motion that decided an agenda item."""
     return {

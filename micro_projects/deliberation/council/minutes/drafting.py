@@ -7,13 +7,13 @@ from datetime import datetime
 from itertools import groupby
 from typing import Any, TypeAlias
 
-from micro_projects.deliberation.council.minutes import drafting_words as words
+from micro_projects.deliberation.council.minutes import sentence_templates
 from micro_projects.deliberation.council.minutes.drafting_items import items
 from micro_projects.deliberation.council.minutes.drafting_record import Record
-from micro_projects.deliberation.council.paper.models import PaperRecord
-from micro_projects.deliberation.council.sessions.hall import choice_of
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.sessions.models import Attendance
-from micro_projects.deliberation.council.sessions.wording import serialize_paragraph
+from micro_projects.deliberation.council.sessions.state import choice_of
+from micro_projects.deliberation.council.sessions.stored_messages import serialize_paragraph
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -23,7 +23,7 @@ Paragraph: TypeAlias = list[dict[str, Any]]
 
 def correction(text: str, name: str) -> Sentence:
     """Build the sentence that shows an accepted correction, proposed by `name`, below its paragraph."""
-    return build_message(words.CORRECTION, text=text, name=name)
+    return build_message(sentence_templates.CORRECTION, text=text, name=name)
 
 
 def draft(record: Record) -> list[Paragraph]:
@@ -36,7 +36,7 @@ def draft(record: Record) -> list[Paragraph]:
     )
     paragraphs = [_describe_opening(record), _describe_attendance(record), course, *items(record)]
     if not record.hall.items:
-        paragraphs.append([build_message(words.NOTHING)])
+        paragraphs.append([build_message(sentence_templates.NOTHING)])
     paragraphs.append(_describe_closing(record))
     return [serialize_paragraph(*sentences) for sentences in paragraphs if sentences]
 
@@ -54,8 +54,8 @@ def _describe_opening(record: Record) -> list[Sentence]:
         "venue": session.venue,
         "chair": record.chair,
     }
-    sentence = Sentence(words.HELD[session.form], facts)
-    return [sentence, build_message(words.THIRD)] if session.third else [sentence]
+    sentence = Sentence(sentence_templates.HELD[session.form], facts)
+    return [sentence, build_message(sentence_templates.THIRD)] if session.third else [sentence]
 
 
 def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
@@ -67,17 +67,17 @@ def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
         "name": record.hall.named[paper.reviewed_by],
         "scan": paper.scan.sha256.hex(),
     }
-    return [Sentence(words.ENTERED_AFTERWARDS, facts)]
+    return [Sentence(sentence_templates.ENTERED_AFTERWARDS, facts)]
 
 
 def _describe_attendance(record: Record) -> list[Sentence]:
     """Draft the sentences on the opening quorum, attendance, absences and observers."""
     session_state = record.hall
     opening = next(check for check in record.checks if check.occasion == "opening")
-    quorum = words.PAPER_QUORUM if record.paper else words.QUORUM
+    quorum = sentence_templates.PAPER_QUORUM if record.paper else sentence_templates.QUORUM
     sentences = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
     at_opening = _list_present_at_opening(record)
-    for channel, text in words.CAME.items():
+    for channel, text in sentence_templates.CAME.items():
         sentences += _build_name_sentences(
             text,
             [
@@ -88,13 +88,15 @@ def _describe_attendance(record: Record) -> list[Sentence]:
         )
     attendee_ids = session_state.there
     sentences += _build_name_sentences(
-        words.ABSENT,
+        sentence_templates.ABSENT,
         [member.name for member in session_state.members if member.person_id not in attendee_ids],
     )
     observers = record.observers
     return [
         *sentences,
-        build_message(words.OBSERVERS, count=observers) if observers else build_message(words.NO_OBSERVERS),
+        build_message(sentence_templates.OBSERVERS, count=observers)
+        if observers
+        else build_message(sentence_templates.NO_OBSERVERS),
     ]
 
 
@@ -120,11 +122,11 @@ def _describe_arrivals_and_departures(record: Record) -> list[Sentence]:
     for attendance in session_state.attendance:
         name = session_state.named.get(attendance.person_id, "")
         if attendance.came_at > session.opened_at:
-            moves.append((attendance.came_at, words.LATE[attendance.channel], name))
+            moves.append((attendance.came_at, sentence_templates.LATE[attendance.channel], name))
         if attendance.left_at is not None and session.opened_at < attendance.left_at < (
             session.ended_at or attendance.left_at
         ):
-            moves.append((attendance.left_at, words.LEFT, name))
+            moves.append((attendance.left_at, sentence_templates.LEFT, name))
     moves = sorted((move for move in moves if move[2]), key=lambda move: move[0])
     events: list[tuple[datetime, int, Sentence]] = []
     for (time, text), group in groupby(moves, key=lambda move: (_format_time(move[0]), move[1])):
@@ -136,7 +138,13 @@ def _describe_arrivals_and_departures(record: Record) -> list[Sentence]:
         facts: dict[str, Any] = {"time": _format_time(change.at), "present": change.present}
         if not change.met:
             facts["needed"] = change.needed
-        events.append((change.at, 1, build_message(words.BACK if change.met else words.LOST, **facts)))
+        events.append(
+            (
+                change.at,
+                1,
+                build_message(sentence_templates.BACK if change.met else sentence_templates.LOST, **facts),
+            )
+        )
     return [sentence for _, _, sentence in sorted(events, key=lambda event: event[:2])]
 
 
@@ -168,17 +176,21 @@ def _describe_closing(record: Record) -> list[Sentence]:
     sentences = []
     if session_state.items:
         carried = sum(choice_of(motion) == "carry" for _, motion, _ in decided)
-        sentences.append(build_message(words.DECIDED, decided=len(decided), carried=carried))
+        sentences.append(build_message(sentence_templates.DECIDED, decided=len(decided), carried=carried))
     postponed = [str(item.number) for item in session_state.items if item.state == "put_off"]
     if postponed:
-        sentences.append(build_message(words.NEXT_TIME, items=as_name_list(postponed)))
+        sentences.append(build_message(sentence_templates.NEXT_TIME, items=as_name_list(postponed)))
     closing_checks = [check for check in record.checks if check.occasion == "closing"]
     if closing_checks and not record.paper:
         last = closing_checks[-1]
         short = last.present < last.needed
         if short and session.quorum_lost_at is not None and record.quorum and not record.quorum[-1].met:
             waited = (last.at - record.quorum[-1].at).total_seconds() // 60
-            sentences += [build_message(words.WAITED, minutes=int(waited))] if waited >= 1 else []
-        text = words.SHORT if short else words.CLOSED
+            sentences += (
+                [build_message(sentence_templates.WAITED, minutes=int(waited))] if waited >= 1 else []
+            )
+        text = sentence_templates.SHORT if short else sentence_templates.CLOSED
         sentences.append(build_message(text, base=last.base, needed=last.needed, present=last.present))
-    return [*sentences, build_message(words.REPORTED)] if session.form == "committee" else sentences
+    return (
+        [*sentences, build_message(sentence_templates.REPORTED)] if session.form == "committee" else sentences
+    )

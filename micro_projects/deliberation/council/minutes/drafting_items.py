@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import Any
 
-from micro_projects.deliberation.council.minutes import drafting_words as words
+from micro_projects.deliberation.council.minutes import sentence_templates
 from micro_projects.deliberation.council.minutes.drafting_record import Record
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
-from micro_projects.deliberation.council.speaking.models import Speech
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 
@@ -39,13 +39,13 @@ def _choose_postponement_message(
     `discussion` holds the sentences on its discussion.
     """
     if session_state.overtaken(item):
-        return words.OVERTAKEN
+        return sentence_templates.OVERTAKEN
     if any(motion.state == "lapsed" and motion.reason == rules.REPLACED for motion in motions):
-        return words.REPLACED
+        return sentence_templates.REPLACED
     too_few = any(session_state.count(item, motion).base < rules.SMALLEST_BASE for motion in motions)
     if too_few and session_state.session.form == "committee":
-        return words.TO_COUNCIL
-    return words.PUT_OFF if motions or discussion else words.NOT_TAKEN_UP
+        return sentence_templates.TO_COUNCIL
+    return sentence_templates.PUT_OFF if motions or discussion else sentence_templates.NOT_TAKEN_UP
 
 
 def _quote_message(msgid: str, facts: str) -> dict[str, Any]:
@@ -56,29 +56,35 @@ def _quote_message(msgid: str, facts: str) -> dict[str, Any]:
 def _describe_item_opening(record: Record, item: AgendaItem) -> list[Sentence]:
     """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
     sentences = [
-        build_message(words.ITEM, number=item.number, title=_quote_message(item.title, item.title_facts))
+        build_message(
+            sentence_templates.ITEM, number=item.number, title=_quote_message(item.title, item.title_facts)
+        )
     ]
     if item.paper_hash is not None and record.hall.motions_on(item) and not record.paper:
-        sentences.append(build_message(words.PAPERS))
+        sentences.append(build_message(sentence_templates.PAPERS))
     if item.taken_with is not None and item.state == "decided":
-        sentences.append(build_message(words.JOINED, number=item.taken_with))
+        sentences.append(build_message(sentence_templates.JOINED, number=item.taken_with))
     for recusal in record.hall.recusals.get(item.id, ()):
         if recusal.source == "declared" and record.paper and not recusal.reason:
-            sentences.append(build_message(words.NOTED_WITHOUT_REASON, name=recusal.name))
+            sentences.append(build_message(sentence_templates.NOTED_WITHOUT_REASON, name=recusal.name))
         elif recusal.source == "declared":
-            msgid = words.NOTED if (item.number, recusal.person_id) in record.noted else words.DECLARED
+            msgid = (
+                sentence_templates.NOTED
+                if (item.number, recusal.person_id) in record.noted
+                else sentence_templates.DECLARED
+            )
             sentences.append(
                 build_message(msgid, name=recusal.name, reason=_strip_final_punctuation(recusal.reason))
             )
         elif recusal.source == "found":
-            sentences.append(build_message(words.FOUND[recusal.reason], name=recusal.name))
+            sentences.append(build_message(sentence_templates.FOUND[recusal.reason], name=recusal.name))
     mentioned_ids = set()
     for challenge in (candidate for candidate in record.challenges if candidate.item_id == item.id):
         if challenge.person_id not in mentioned_ids:
             name = record.hall.named.get(challenge.person_id, challenge.name)
-            sentences.append(build_message(words.CHALLENGED, name=name))
+            sentences.append(build_message(sentence_templates.CHALLENGED, name=name))
             if challenge.state == "moot" and challenge.person_id in record.hall.recused(item):
-                sentences.append(build_message(words.MOOT, name=name))
+                sentences.append(build_message(sentence_templates.MOOT, name=name))
             mentioned_ids.add(challenge.person_id)
     return sentences
 
@@ -103,7 +109,7 @@ def _describe_discussion(record: Record, item: AgendaItem) -> list[Sentence]:
         speeches = list(group)
         if is_ordinary:
             names = list(dict.fromkeys(_get_speaker_name(record.hall, speech) for speech in speeches))
-            text = words.SPOKE if len(names) == 1 else words.SPOKE_IN_TURN
+            text = sentence_templates.SPOKE if len(names) == 1 else sentence_templates.SPOKE_IN_TURN
             sentences.append(build_message(text, names={"names": names}))
         else:
             sentences += [
@@ -126,14 +132,16 @@ def _describe_special_speech(session_state: SessionState, speech: Speech) -> Ite
     name = _get_speaker_name(session_state, speech)
     if speech.out_of_order_reason:
         yield build_message(
-            words.OUT_OF_ORDER, name=name, reason=_strip_final_punctuation(speech.out_of_order_reason)
+            sentence_templates.OUT_OF_ORDER,
+            name=name,
+            reason=_strip_final_punctuation(speech.out_of_order_reason),
         )
     if speech.said:
-        yield build_message(words.SAID, name=name, said=_strip_final_punctuation(speech.said))
+        yield build_message(sentence_templates.SAID, name=name, said=_strip_final_punctuation(speech.said))
     if speech.kind == "point_of_order":
-        yield build_message(words.POINT_OF_ORDER, name=name)
+        yield build_message(sentence_templates.POINT_OF_ORDER, name=name)
         facts = {"reason": _strip_final_punctuation(speech.ruling_reason)} if speech.ruling else {}
-        yield build_message(words.RULED[speech.ruling], name=name, **facts)
+        yield build_message(sentence_templates.RULED[speech.ruling], name=name, **facts)
 
 
 def _get_speaker_name(session_state: SessionState, speech: Speech) -> str:
@@ -151,12 +159,14 @@ def _describe_motion(record: Record, item: AgendaItem, motion: Motion) -> list[S
         and not _is_amended_text(session_state, item, motion)
     ):
         sentences.append(
-            build_message(words.SECONDED, seconder=session_state.named.get(motion.seconded_by, ""))
+            build_message(
+                sentence_templates.SECONDED, seconder=session_state.named.get(motion.seconded_by, "")
+            )
         )
     if motion.state in ("carried", "lost"):
         sentences += _describe_vote(record, item, motion)
-    elif motion.state in words.RESULT:
-        sentences.append(build_message(words.RESULT[motion.state]))
+    elif motion.state in sentence_templates.RESULT:
+        sentences.append(build_message(sentence_templates.RESULT[motion.state]))
     return sentences
 
 
@@ -164,15 +174,15 @@ def _introduce_motion(session_state: SessionState, item: AgendaItem, motion: Mot
     """Draft the sentence that introduces a motion and quotes its text."""
     text = _quote_message(motion.text, motion.text_facts)
     if motion.kind == "recuse":
-        return build_message(words.PUT_RECUSAL, text=text)
+        return build_message(sentence_templates.PUT_RECUSAL, text=text)
     if _is_amended_text(session_state, item, motion):
-        return build_message(words.AS_AMENDED, text=text)
+        return build_message(sentence_templates.AS_AMENDED, text=text)
     if motion.part:
-        return build_message(words.PART, part=motion.part, text=text)
+        return build_message(sentence_templates.PART, part=motion.part, text=text)
     if motion.moved_by is None:
-        return build_message(words.PUT, text=text)
+        return build_message(sentence_templates.PUT, text=text)
     return build_message(
-        words.MOVED[motion.kind], mover=session_state.named.get(motion.moved_by, ""), text=text
+        sentence_templates.MOVED[motion.kind], mover=session_state.named.get(motion.moved_by, ""), text=text
     )
 
 
@@ -199,21 +209,28 @@ def _describe_vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sen
     sentences = []
     if motion.secret_asked_by is not None:
         sentences.append(
-            build_message(words.SECRET_ASKED, name=session_state.named.get(motion.secret_asked_by, ""))
+            build_message(
+                sentence_templates.SECRET_ASKED, name=session_state.named.get(motion.secret_asked_by, "")
+            )
         )
     sentences += [
-        build_message(words.CALLED[motion.form], **counts),
-        build_message(words.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions),
+        build_message(sentence_templates.CALLED[motion.form], **counts),
+        build_message(
+            sentence_templates.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions
+        ),
     ]
     if motion.form == "secret":
         not_cast = (motion.entitled or 0) - sum(
             count or 0 for count in (motion.ayes, motion.noes, motion.abstentions)
         )
-        sentences += [build_message(words.NOT_CAST, count=not_cast)] if not_cast else []
+        sentences += [build_message(sentence_templates.NOT_CAST, count=not_cast)] if not_cast else []
     else:
         sentences += _describe_named_votes(record, item, motion)
     tied = motion.state == "lost" and motion.ayes == motion.noes
-    return [*sentences, build_message(words.TIED if tied else words.RESULT[motion.state])]
+    return [
+        *sentences,
+        build_message(sentence_templates.TIED if tied else sentence_templates.RESULT[motion.state]),
+    ]
 
 
 def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
@@ -223,7 +240,7 @@ def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> l
     for choice in rules.VOTES:
         names = [vote.name for vote in votes if vote.choice == choice]
         if names:
-            sentences.append(build_message(words.BY_NAME[choice], names={"names": names}))
+            sentences.append(build_message(sentence_templates.BY_NAME[choice], names={"names": names}))
     recusals = session_state.recusals.get(item.id, ())  # includes former members
     excluded_ids = (
         {vote.person_id for vote in votes} | {recusal.person_id for recusal in recusals} | {motion.target_id}
@@ -234,7 +251,9 @@ def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> l
             for person in record.paper.proceedings.attendance
             if person not in excluded_ids
         ]
-        return [*sentences, build_message(words.AWAY, names={"names": away})] if away else sentences
+        return (
+            [*sentences, build_message(sentence_templates.AWAY, names={"names": away})] if away else sentences
+        )
     at = motion.declared_at
     assert at is not None
     silent = [
@@ -244,7 +263,7 @@ def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> l
         if attendance.person_id not in excluded_ids and attendance.person_id in session_state.named
     ]
     return (
-        [*sentences, build_message(words.SILENT[motion.form], names={"names": silent})]
+        [*sentences, build_message(sentence_templates.SILENT[motion.form], names={"names": silent})]
         if silent
         else sentences
     )

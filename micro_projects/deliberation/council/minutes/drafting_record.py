@@ -10,19 +10,19 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.observers import queries as observer_queries
-from micro_projects.deliberation.council.paper.models import PaperRecord
-from micro_projects.deliberation.council.paper.queries import find_record
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
-from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession, QuorumCheck
-from micro_projects.deliberation.council.speaking import queries as speaking_queries
-from micro_projects.deliberation.council.speaking.models import Speech
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.speeches import queries as speeche_queries
+from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.extensions import db
 
 QUORUM = {"session.quorum_lost": False, "session.quorum_back": True}
@@ -56,16 +56,16 @@ class Record:
     """The confirmed record of a session held on paper."""
 
 
-def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Record:
+def read(session: CouncilSession, hall: session_state.SessionState | None = None) -> Record:
     """Load the `Record` for drafting a session's minutes. Pass `hall` to reuse an already loaded session state."""
     observers = observer_queries.observers(session)
     paper = find_record(session.id)
     return Record(
-        hall=hall or halls.load_session_state(session),
+        hall=hall or session_state.load_session_state(session),
         place=db.session.get_one(Place, session.place_id).name,
         chair=queries.name(session.chair_id),
         checks=queries.checks(session.id),
-        speeches=speaking_queries.speeches(session.id),
+        speeches=speeche_queries.speeches(session.id),
         challenges=recusal_queries.challenges_in(session.id),
         quorum=_load_quorum_changes(session),
         noted=_load_recusals_entered_by_others(session),

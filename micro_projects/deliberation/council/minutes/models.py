@@ -6,8 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
-from micro_projects.deliberation.council.paper.models import PaperRecord
-from micro_projects.disclosure.redactions import telling
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -30,7 +30,7 @@ class Minutes(Base):
     office.
     """
     is_withheld: Mapped[bool] = column_property(
-        telling.is_withheld("session", session_id, "session.minutes", "minutes")
+        redacted_columns.is_withheld("session", session_id, "session.minutes", "minutes")
     )
     on_paper: Mapped[bool] = column_property(
         exists()
@@ -92,10 +92,10 @@ class Suggestion(Base):
     Empty if an older release wrote the row during an upgrade.
     """
     text_told: Mapped[str] = column_property(
-        telling.redact_column(text, "session", session_id, "session.minutes", "said")
+        redacted_columns.redact_column(text, "session", session_id, "session.minutes", "said")
     )
     note_told: Mapped[str] = column_property(
-        telling.redact_column(note, "session", session_id, "session.minutes", "said")
+        redacted_columns.redact_column(note, "session", session_id, "session.minutes", "said")
     )
 
 

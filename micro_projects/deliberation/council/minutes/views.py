@@ -9,10 +9,9 @@ from flask import redirect, render_template, request, url_for
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.minutes import actions as minutes_actions
-from micro_projects.deliberation.council.minutes import rules as minutes_rules
+from micro_projects.deliberation.council.minutes import actions, rules
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import queries, wording
+from micro_projects.deliberation.council.sessions import queries, stored_messages
 from micro_projects.deliberation.council.sessions.forms import (
     AnnounceDrawForm,
     DecideSuggestion,
@@ -40,19 +39,19 @@ def minutes(code: str) -> Any:
 def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     """Render a session's minutes with their corrections, signatures and the forms the viewer may use."""
     session, place = queries.session_and_place(code)
-    minutes_row = minutes_actions.minutes_of(session)
+    minutes_row = actions.minutes_of(session)
     actor = get_actor_or_none()
     lines = member_queries.signers(session, minutes_row.round)
     corrections = queries.suggestions(session.id)
-    text_hash = minutes_actions.hash_of(minutes_actions.text_of(minutes_row, corrections))
+    text_hash = actions.hash_of(actions.text_of(minutes_row, corrections))
     record_version(_count_accepted(corrections))
     drafted = session.state == "minutes_drafted"
     drafts, suggestions = (
-        minutes_actions.drafts_of(minutes_row),
+        actions.drafts_of(minutes_row),
         [correction.row for correction in corrections],
     )
     current = [
-        minutes_rules.paragraph_text_at(
+        rules.paragraph_text_at(
             draft, [suggestion for suggestion in suggestions if suggestion.paragraph == number]
         )
         for number, draft in enumerate(drafts, 1)
@@ -70,15 +69,15 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         session=session,
         place=place,
         minutes=minutes_row,
-        paragraphs=wording.paragraphs_shown(minutes_row),
+        paragraphs=stored_messages.paragraphs_shown(minutes_row),
         corrections=corrections,
-        tracked=minutes_rules.diff_corrections(drafts, suggestions),
+        tracked=rules.diff_corrections(drafts, suggestions),
         current=current,
         editing=_read_edited_paragraph(len(drafts), context["suggest"]),
         lines=lines,
         text_hash=text_hash,
-        standing=wording.format_minutes_status(minutes_row, drafted),
-        late=wording.is_late(minutes_row, drafted),
+        standing=stored_messages.format_minutes_status(minutes_row, drafted),
+        late=stored_messages.is_late(minutes_row, drafted),
         lot=draw,
         drafted=drafted,
         must_sign=any(
@@ -89,7 +88,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         moderates=may(actor, "minutes.name_lot", place.id, place.path),
         enters=may(actor, "minutes.enter_number", place.id, place.path),
         reads_record=may(actor, "session.read_record", place.id, place.path),
-        may_suggest=bool(actor and drafted and minutes_actions.may_suggest(actor, session)),
+        may_suggest=bool(actor and drafted and actions.may_suggest(actor, session)),
         number_ready=bool(draw and draw.number_due_at <= now()),
         extra=extra,
         **context,
@@ -125,7 +124,7 @@ def name_lot(code: str) -> Any:
     session, form = queries.session(code), AnnounceDrawForm()
     return handle_form(
         form,
-        lambda at: minutes_actions.announce_signer_draw(
+        lambda at: actions.announce_signer_draw(
             get_actor(), session, form.source.data or "", form.when(), at
         ),
         lambda refused: _render_minutes_page(code, format_refusal_lines(refused), name_lot=form),
@@ -143,7 +142,7 @@ def enter_number(code: str) -> Any:
     session, form = queries.session(code), DrawNumberForm()
     return handle_form(
         form,
-        lambda at: minutes_actions.enter_number(get_actor(), session, form.number.data, at),
+        lambda at: actions.enter_number(get_actor(), session, form.number.data, at),
         lambda refused: _render_minutes_page(code, format_refusal_lines(refused), number=form),
         lambda _: _redirect_to_minutes(code),
     )
@@ -156,7 +155,7 @@ def suggest(code: str) -> Any:
     session, form = queries.session(code), Suggest()
     return handle_form(
         form,
-        lambda at: minutes_actions.suggest(get_actor(), session, form.paragraph.data, form.text.data, at),
+        lambda at: actions.suggest(get_actor(), session, form.paragraph.data, form.text.data, at),
         lambda refused: _render_minutes_page(code, format_refusal_lines(refused), suggest=form),
         lambda _: _redirect_to_minutes(code),
         within=begin_create,
@@ -172,7 +171,7 @@ def decide_suggestion(code: str, number: int) -> Any:
     require(choice in ("accept", "reject"), refusals.WRONG_CHOICE)
     return handle_form(
         form,
-        lambda at: minutes_actions.decide_suggestion(
+        lambda at: actions.decide_suggestion(
             get_actor(), session, number, choice == "accept", form.note.data or "", at
         ),
         lambda refused: _render_minutes_page(
@@ -191,7 +190,7 @@ def sign(code: str) -> Any:
     def sign_minutes(at: datetime) -> None:
         """Sign the minutes, unless the accepted corrections changed after the page was loaded."""
         require_unchanged(_count_accepted(queries.suggestions(session.id)))
-        minutes_actions.sign(get_actor(), session, at)
+        actions.sign(get_actor(), session, at)
 
     return handle_form(
         None,

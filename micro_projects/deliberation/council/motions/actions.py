@@ -7,22 +7,21 @@ import json
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.convening import upcoming
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.convening import upcoming_motions
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
-from micro_projects.deliberation.council.motions.vote_leaving import lapse
+from micro_projects.deliberation.council.motions.vote_removal import lapse
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
-from micro_projects.deliberation.council.sessions import actions, queries, rules
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.sessions import actions, queries, rules, state
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.deliberation.council.sessions.wording import facts_of
-from micro_projects.disclosure.redactions.telling import WITHHELD
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.sessions.stored_messages import facts_of
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
@@ -51,19 +50,19 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     """
     permit(by, "item.open", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(session_state.current is None, refusals.OTHER_ITEM_OPEN)
     if not papers_fresh(item, session.place_id, now):
-        early = (item.purpose, item.subject_id) in upcoming.find_earliest_times(session.place_id)
-        raise Refused(upcoming.NOT_READY if early else refusals.NOT_DUE_ANY_MORE)
+        early = (item.purpose, item.subject_id) in upcoming_motions.find_earliest_times(session.place_id)
+        raise Refused(upcoming_motions.NOT_READY if early else refusals.NOT_DUE_ANY_MORE)
     item.taken_with = None  # it may have dropped out of a joint vote
-    journal.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
+    audit_trail.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)
     for challenge in recusal_queries.open_challenges(item.id):
         put_recusal(by, session, session_state, item, challenge, now)
     if item.purpose != rules.FREE:
         motion = new_motion(session, session_state, item, "main", item.text, item.text_facts, now)
-        journal.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+        audit_trail.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
 def put_recusal(
@@ -82,18 +81,18 @@ def put_recusal(
     motion = new_motion(
         session, hall, item, "recuse", text.msgid, facts_of(text), now, target_id=challenge.person_id
     )
-    journal.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+    audit_trail.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
 def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
     """Return whether the item's subject still awaits this motion, with the text and papers that were circulated."""
     if item.purpose == rules.FREE:
         return True
-    if cycle_hooks.list_due_motions_for_subject.is_implemented(item.purpose):
+    if cycle_hookspecs.list_due_motions_for_subject.is_implemented(item.purpose):
         assert item.subject_id is not None
-        waiting = cycle_hooks.list_due_motions_for_subject(item.purpose, place_id, now, item.subject_id)
+        waiting = cycle_hookspecs.list_due_motions_for_subject(item.purpose, place_id, now, item.subject_id)
     else:
-        waiting = cycle_hooks.list_due_motions(item.purpose, place_id, now)
+        waiting = cycle_hookspecs.list_due_motions(item.purpose, place_id, now)
     return is_among(item, waiting)
 
 
@@ -154,7 +153,7 @@ def move_motion(
     motion = new_motion(
         session, session_state, item, kind, sentence.msgid, facts, now, mover_id=mover, amends_id=amended
     )
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind=kind, mover=mover
     )
     return motion
@@ -178,7 +177,7 @@ def move_new_item(
 ) -> AgendaItem:
     """Append a member's own topic to the open session's agenda, with `text` as its main motion; return the item."""
     permit(by, "motion.move", session.place_id, session.path)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     mover = _get_acting_member_id(by, session_state, mover_id)
     require(session.state == "open", refusals.NOT_OPEN)
     require(text, refusals.EMPTY_TEXT)
@@ -193,7 +192,7 @@ def move_new_item(
         now,
         mover_id=mover,
     )
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind="main", mover=mover
     )
     return item
@@ -247,7 +246,7 @@ def _require_participant(
 ) -> tuple[SessionState, int]:
     """Return the session state and the acting member's id. Raises `Refused` if that member is absent or recused."""
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     person = _get_acting_member_id(by, session_state, on_behalf_of)
     require(person not in session_state.recused(item), refusals.RECUSED)
     return session_state, person
@@ -281,14 +280,14 @@ def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: d
     """Replace the text of a member's motion that has not been seconded. Done by the mover, or the chair for them."""
     permit(by, "motion.reword", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     _require_mover(by, session_state, motion)
     require(motion.state == "moved" and motion.text == AS_TYPED, vote_refusals.SECONDED_MEANWHILE)
     require(text, refusals.EMPTY_TEXT)
     motion.text_facts = facts_of(build_message(AS_TYPED, text=text))
-    motion.text_hash = hashlib.sha256(halls.typed_text(motion).encode()).digest()
+    motion.text_hash = hashlib.sha256(state.typed_text(motion).encode()).digest()
     db.session.flush()
-    journal.write_audit_entry(by, "motion.reword", session.ref, now, motion=motion.number)
+    audit_trail.write_audit_entry(by, "motion.reword", session.ref, now, motion=motion.number)
 
 
 @in_session
@@ -301,7 +300,7 @@ def second(
     _, person = _require_participant(by, session, item, seconder_id)
     require(motion.moved_by != person, refusals.SAME_PERSON)
     motion.seconded_by = person
-    journal.apply_transition(
+    audit_trail.apply_transition(
         motion, rules.MOTION, "second", by=by, at=now, session=session.code, seconder=person
     )
 
@@ -316,7 +315,7 @@ def withdraw(
     """
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(motion.moved_by == _get_acting_member_id(by, session_state, mover_id), refusals.NOT_MOVER)
     open_vote_running = (
         session_state.voting is not None
@@ -324,7 +323,7 @@ def withdraw(
         and session_state.voting.form != "secret"
     )
     require(not (open_vote_running and queries.chairs(by, session)), refusals.VOTE_RUNNING)
-    journal.apply_transition(motion, rules.MOTION, "withdraw", by=by, at=now, session=session.code)
+    audit_trail.apply_transition(motion, rules.MOTION, "withdraw", by=by, at=now, session=session.code)
     lapse(
         by,
         [
@@ -340,7 +339,7 @@ def withdraw(
 def let_fall(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
     """Record that a motion fails because nobody seconded it."""
     permit(by, "motion.let_fall", session.place_id, session.path)
-    journal.apply_transition(motion, rules.MOTION, "fall", by=by, at=now, session=session.code)
+    audit_trail.apply_transition(motion, rules.MOTION, "fall", by=by, at=now, session=session.code)
 
 
 @in_session
@@ -354,14 +353,14 @@ def divide(
     """
     permit(by, "motion.divide", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     _require_mover(by, session_state, motion)
     item = session_state.item_of(motion)
     is_free_motion = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
     amended = any(other.amends_id == motion.id for other in session_state.pending(item))
     require(is_free_motion and not amended, vote_refusals.NOT_DIVISIBLE)
-    require(vote_rules.divides(halls.typed_text(motion), parts), vote_refusals.WRONG_PARTS)
-    journal.apply_transition(
+    require(vote_rules.divides(state.typed_text(motion), parts), vote_refusals.WRONG_PARTS)
+    audit_trail.apply_transition(
         motion, rules.MOTION, "split", by=by, at=now, session=session.code, parts=len(parts)
     )
     new_motions = []
@@ -378,7 +377,7 @@ def divide(
             seconder_id=motion.seconded_by,
             part=f"{motion.part}.{number}".lstrip("."),
         )
-        journal.apply_transition(part_motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+        audit_trail.apply_transition(part_motion, rules.MOTION, "put", by=by, at=now, session=session.code)
         new_motions.append(part_motion)
     return new_motions
 
@@ -395,4 +394,4 @@ def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime
     require(motion.state in ("moved", "seconded"), refusals.TOO_LATE_FOR_SECRET)
     require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
     motion.secret_asked_by = motion.secret_asked_by or by.id
-    journal.write_audit_entry(by, "motion.ask_secret", session.ref, now, motion=motion.number)
+    audit_trail.write_audit_entry(by, "motion.ask_secret", session.ref, now, motion=motion.number)

@@ -16,10 +16,9 @@ from micro_projects.deliberation.council.live.views import (
     redirect_to_session,
     seat_page,
 )
-from micro_projects.deliberation.council.motions import actions as motion_actions
-from micro_projects.deliberation.council.motions import vote_effects, vote_rules
-from micro_projects.deliberation.council.sessions import hall as halls
+from micro_projects.deliberation.council.motions import actions, vote_effects, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.forms import Move, OfficeDecision
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -46,7 +45,7 @@ def move(code: str, number: int) -> Any:
     amends = parse_integer(request.form.get("amends", ""))
     return handle_form(
         None,
-        lambda at: motion_actions.move_motion(
+        lambda at: actions.move_motion(
             get_actor(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
         ),
         lambda refused: page(code, form, format_refusal_lines(refused)),
@@ -65,7 +64,7 @@ def move_new(code: str) -> Any:
     for_self = not people
     return handle_form(
         form,
-        lambda at: motion_actions.move_new_item(
+        lambda at: actions.move_new_item(
             get_actor(), session, form.text.data, at, mover_id=people[0] if people else None
         ),
         build_error_renderer(code, for_self, form),
@@ -81,7 +80,7 @@ def second(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         require_unchanged(motion.text_facts)
-        motion_actions.second(get_actor(), session, motion, at, seconder_id=people[0] if people else None)
+        actions.second(get_actor(), session, motion, at, seconder_id=people[0] if people else None)
     return redirect_to_session(code, not people)
 
 
@@ -93,7 +92,7 @@ def reword(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     return handle_form(
         form,
-        lambda at: motion_actions.reword(get_actor(), session, motion, form.text.data, at),
+        lambda at: actions.reword(get_actor(), session, motion, form.text.data, at),
         build_error_renderer(code, for_self, form),
         lambda _: redirect_to_session(code, for_self),
     )
@@ -106,7 +105,7 @@ def withdraw(code: str, number: int) -> Any:
     session, people = queries.session(code), read_selected_members()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
-        motion_actions.withdraw(get_actor(), session, motion, at, mover_id=people[0] if people else None)
+        actions.withdraw(get_actor(), session, motion, at, mover_id=people[0] if people else None)
     return redirect_to_session(code, not people)
 
 
@@ -117,7 +116,7 @@ def let_fall(code: str, number: int) -> Any:
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
-        motion_actions.let_fall(get_actor(), session, motion, at)
+        actions.let_fall(get_actor(), session, motion, at)
     return redirect_to_session(code, False)
 
 
@@ -134,8 +133,8 @@ def divide(code: str, number: int) -> Any:
         if position.isascii() and position.isdigit() and len(position) < 6
     ]
     with begin_write() as at:
-        parts = vote_rules.cut(halls.typed_text(motion), numbers)
-        motion_actions.divide(get_actor(), session, motion, parts, at)
+        parts = vote_rules.cut(session_state.typed_text(motion), numbers)
+        actions.divide(get_actor(), session, motion, parts, at)
     return redirect_to_session(code, for_self)
 
 
@@ -146,7 +145,7 @@ def ask_secret(code: str, number: int) -> Any:
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
-        motion_actions.ask_secret(get_actor(), session, motion, at)
+        actions.ask_secret(get_actor(), session, motion, at)
     return redirect_to_session(code, True)
 
 

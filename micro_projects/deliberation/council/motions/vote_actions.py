@@ -9,17 +9,15 @@ from fractions import Fraction
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_effects, vote_refusals, vote_rules
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
-from micro_projects.deliberation.council.secret_votes import actions as secret_actions
-from micro_projects.deliberation.council.sessions import actions, queries, rules
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.secret_votes import actions as secret_vote_actions
+from micro_projects.deliberation.council.sessions import actions, queries, rules, state
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     CouncilSession,
@@ -27,6 +25,7 @@ from micro_projects.deliberation.council.sessions.models import (
     Motion,
     RollPass,
 )
+from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -57,7 +56,7 @@ def call_vote(
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)
     recusal_actions.find_recusals(session, item, now)
-    session_state = actions.without_former_members(halls.load_session_state(session), now)
+    session_state = actions.without_former_members(state.load_session_state(session), now)
     require(session_state.voting is None, refusals.VOTE_RUNNING)
     require(not session_state.is_moot(motion), refusals.ALREADY_RECUSED)
     require(not session_state.before(motion), refusals.FIRST_OTHERS)
@@ -78,9 +77,9 @@ def call_vote(
     motion.form = form
     actions.note_count(session, "call", count, now, motion.id)
     facts = {"session": session.code, "form": form, **count._asdict()}
-    journal.apply_transition(motion, rules.MOTION, "call", by=by, at=now, **facts)
+    audit_trail.apply_transition(motion, rules.MOTION, "call", by=by, at=now, **facts)
     if form == "secret":
-        secret_actions.begin(motion)
+        secret_vote_actions.begin(motion)
     return "voting"
 
 
@@ -88,7 +87,7 @@ def call_vote(
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
     """Cast the member's own vote on a motion, or change it unless the vote is a roll call."""
     permit(by, "motion.vote", session.place_id, session.path)
-    _cast_vote(by, halls.load_session_state(session), motion, by.id, choice, now)
+    _cast_vote(by, state.load_session_state(session), motion, by.id, choice, now)
 
 
 @in_session
@@ -101,7 +100,7 @@ def record_votes(
     """
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form != "secret", vote_refusals.SECRET_IS_OWN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     for person_id in dict.fromkeys(people):
         require(person_id in session_state.here, refusals.NOT_HERE)
         require(session_state.here[person_id].channel != "online", refusals.VOTES_ONLINE)
@@ -121,7 +120,7 @@ def record_others(
     """Record a yes in an open vote for each of `people` who attends in person or by phone and has not voted yet."""
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form == "open", vote_refusals.SECRET_IS_OWN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     voted = session_state.voted(motion)
     for person_id in people:
         if (
@@ -137,7 +136,7 @@ def take_recorded_vote(
 ) -> None:
     """Call and declare a vote whose `choices`, by person id, were already given: on paper or in a joint vote."""
     if call_vote(by, session, motion, now, ends=False) == "voting":
-        session_state = halls.load_session_state(session)
+        session_state = state.load_session_state(session)
         for person_id, choice in choices.items():
             _cast_vote(by, session_state, motion, person_id, choice, now)
         db.session.flush()
@@ -157,12 +156,12 @@ def _cast_vote(
     require(person_id in session_state.here, refusals.NOT_HERE)
     require(person_id not in session_state.aside(session_state.item_of(motion), motion), refusals.RECUSED)
     if motion.form == "secret":
-        secret_actions.cast(session_state, motion, person_id, choice)
+        secret_vote_actions.cast(session_state, motion, person_id, choice)
     else:
         if motion.form == "roll_call":
             _require_turn(session_state, motion, person_id)
         _store_named_vote(by, session_state, motion, person_id, choice, now)
-    journal.write_audit_entry(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
+    audit_trail.write_audit_entry(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
 
 
 def _require_turn(session_state: SessionState, motion: Motion, person_id: int) -> None:
@@ -187,7 +186,7 @@ def _store_named_vote(
         CouncilVote(motion_id=motion.id, person_id=person_id, choice=choice, at=now, entered_by=by.id)
     )
     session_state.votes[motion.id].append(
-        halls.Vote(person_id, session_state.names[person_id], choice, by.id)
+        state.Vote(person_id, session_state.names[person_id], choice, by.id)
     )
 
 
@@ -196,12 +195,12 @@ def pass_over(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     """Skip a member who does not answer in a roll call. They are called once more at the end."""
     permit(by, "motion.pass_over", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "roll_call", refusals.NOT_VOTING)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     _require_turn(session_state, motion, person_id)
     times = 1 + session_state.passes.get(motion.id, {}).get(person_id, 0)
     db.session.add(RollPass(motion_id=motion.id, person_id=person_id, round=times, at=now))
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "motion.pass_over", session.ref, now, motion=motion.number, person=person_id
     )
 
@@ -215,11 +214,11 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
     """
     permit(by, "motion.call_off", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "secret", refusals.NOT_VOTING)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     too_few = len(session_state.voted(motion)) < vote_rules.SMALLEST_SECRET
-    require(too_few or not secret_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
-    secret_actions.drop(motion)
-    journal.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
+    require(too_few or not secret_vote_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
+    secret_vote_actions.drop(motion)
+    audit_trail.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
 
 
 @in_session
@@ -234,7 +233,7 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     item = db.session.get_one(AgendaItem, motion.item_id)
     recusal_actions.find_recusals(session, item, now)
-    session_state = actions.without_former_members(halls.load_session_state(session), now)
+    session_state = actions.without_former_members(state.load_session_state(session), now)
     if not session_state.count().met:
         require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
         actions.end_without_quorum(by, session, session_state, now)
@@ -258,14 +257,14 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     carried = rules.carried(cast["yes"], count.present, majority)
     figures = {"yes": cast["yes"], "no": cast["no"], "abstain": cast["abstain"], "entitled": count.present}
     act = "carry" if carried else "lose"
-    journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
+    audit_trail.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
     vote_effects.take_effect(by, session_state, item, motion, now)
     return "carried" if carried else "lost"
 
 
 def _get_required_majority(session: CouncilSession, item: AgendaItem) -> Fraction:
     """Return the majority required by the cycle of the item's subject, or by the session if there is no such cycle."""
-    cycle = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
+    cycle = cycle_queries.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
     return rules.share(cycle.pack.majority) if cycle else session.majority_share
 
 
@@ -297,7 +296,7 @@ def _count_votes(session_state: SessionState, motion: Motion) -> Counter[str]:
     For a secret vote this irreversibly opens the ballots; an unfinished roll call raises `Refused`.
     """
     if motion.form == "secret":
-        return secret_actions.open_ballots(session_state, motion)
+        return secret_vote_actions.open_ballots(session_state, motion)
     if motion.form == "roll_call":
         called_member = session_state.turn(motion)
         require(

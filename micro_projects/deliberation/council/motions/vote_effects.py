@@ -6,22 +6,22 @@ import json
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.convening.actions import APPEAL
-from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.motions import office_queries, vote_refusals
+from micro_projects.deliberation.council.live.state_updates import in_session
+from micro_projects.deliberation.council.motions import queries as motion_queries
+from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.motions.actions import new_motion, papers_fresh
-from micro_projects.deliberation.council.motions.vote_leaving import lapse
+from micro_projects.deliberation.council.motions.vote_removal import lapse
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
-from micro_projects.deliberation.council.sessions import actions, queries, rules
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.sessions import actions, queries, rules, state
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -56,13 +56,15 @@ def refer_item(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, 
     act = "to_residents" if to_residents else "to_office"
     until = None
     if not to_residents:
-        until = places.due_after(now, rules.OFFICE_WORKING_DAYS)
+        until = place_queries.due_after(now, rules.OFFICE_WORKING_DAYS)
     mains = (
         [candidate for candidate in hall.mains(item) if candidate.state == "seconded"] if about_item else []
     )
     for motion in mains or [called]:
         motion.base, motion.due_at = base, until
-        journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base)
+        audit_trail.apply_transition(
+            motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base
+        )
         facts = {"session": session.code, "item": item.number, "base": base}
         text = (
             build_message(TO_OFFICE, **facts, until=until) if until else build_message(TO_RESIDENTS, **facts)
@@ -71,11 +73,11 @@ def refer_item(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, 
     if not about_item:
         actions.postpone_item(by, hall, item, now)
         return act
-    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
+    audit_trail.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
     lapse(by, hall.pending(item), now)
     if to_residents:
         assert item.subject_id is not None
-        cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, "to_residents", by, now)
+        cycle_hookspecs.apply_motion_decision(item.purpose, item.subject_id, "to_residents", by, now)
     elif item.purpose == APPEAL:
         appealed = db.session.get_one(Proposal, item.subject_id)
         notifications.send([appealed.author_id], notifications.APPEAL_PASSED_ON, appealed, now, until=until)
@@ -105,16 +107,16 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
         _apply_amendment(by, hall, item, motion, now)
     elif motion.kind == "table" and carried:
         actions.postpone_item(by, hall, item, now)
-    choice = halls.choice_of(motion)
+    choice = state.choice_of(motion)
     if choice is None or (hall.mains(item) and motion.kind == "main"):
         return  # the item continues with the underlying motion or the next part
-    parts = {halls.choice_of(candidate) for candidate in hall.motions_on(item)} - {None}
+    parts = {state.choice_of(candidate) for candidate in hall.motions_on(item)} - {None}
     outcome = choice if len(parts) == 1 else "in_parts"
-    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=outcome)
+    audit_trail.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=outcome)
     lapse(by, hall.pending(item), now)
     if item.purpose != rules.FREE:
         assert item.subject_id is not None
-        cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, choice, by, now)
+        cycle_hookspecs.apply_motion_decision(item.purpose, item.subject_id, choice, by, now)
 
 
 def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) -> None:
@@ -129,7 +131,7 @@ def _apply_amendment(
 ) -> None:
     """Apply a carried amendment: replace the amended motion by a new one with the amendment's text."""
     original = next(candidate for candidate in session_state.motions if candidate.id == amendment.amends_id)
-    journal.apply_transition(original, rules.MOTION, "amend", by=by, at=now)
+    audit_trail.apply_transition(original, rules.MOTION, "amend", by=by, at=now)
     amended = new_motion(
         session_state.session,
         session_state,
@@ -142,7 +144,7 @@ def _apply_amendment(
         seconder_id=original.seconded_by,
         part=original.part,
     )
-    journal.apply_transition(amended, rules.MOTION, "put", by=by, at=now)
+    audit_trail.apply_transition(amended, rules.MOTION, "put", by=by, at=now)
     for other in session_state.pending(item):
         if other.amends_id == original.id:
             other.amends_id = amended.id
@@ -160,15 +162,15 @@ def decide_in_office(
     permit(by, "motion.decide_in_office", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(reason, refusals.EMPTY_REASON)
-    barred = office_queries.barred_choices(by, [motion.id], now).get(motion.id)
-    require(barred != office_queries.EITHER, refusals.OFFICE_INTERESTED)
+    barred = motion_queries.barred_choices(by, [motion.id], now).get(motion.id)
+    require(barred != motion_queries.EITHER, refusals.OFFICE_INTERESTED)
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
     own_decision_refusal = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
     require(barred != ("grant" if grant else "deny"), own_decision_refusal)
     motion.reason = reason
-    journal.apply_transition(
+    audit_trail.apply_transition(
         motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code
     )
     facts = {"session": session.code, "item": item.number, "reason": reason}
@@ -176,19 +178,19 @@ def decide_in_office(
     _disclose_motion(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
         assert item.subject_id is not None
-        cycle_hooks.apply_motion_decision(
+        cycle_hookspecs.apply_motion_decision(
             item.purpose, item.subject_id, "carry" if grant else "lose", by, now
         )
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:
     """Void these motions' results after an upheld objection, so that their subjects await the council again."""
-    journal.transition_each(motions, rules.MOTION, "void", by=by, at=now)
+    audit_trail.transition_each(motions, rules.MOTION, "void", by=by, at=now)
 
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:
     """Void all of a session's results after an upheld objection to its procedure."""
-    session_state = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
+    session_state = state.load_session_state(db.session.get_one(CouncilSession, session_id))
     void(
         by,
         [candidate for candidate in session_state.motions if rules.MOTION.can(candidate.state, "void")],

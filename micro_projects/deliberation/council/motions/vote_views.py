@@ -15,9 +15,9 @@ from micro_projects.deliberation.council.live.views import (
     read_unselected_members,
     redirect_to_session,
 )
-from micro_projects.deliberation.council.motions import joint_actions, vote_actions, vote_rules
+from micro_projects.deliberation.council.motions import joint_vote_actions, vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.wording import format_item_refusal
+from micro_projects.deliberation.council.sessions.stored_messages import format_item_refusal
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -95,7 +95,7 @@ def declare(code: str, number: int) -> Any:
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
-        joint_actions.declare_results(get_actor(), session, motion, at)
+        joint_vote_actions.declare_results(get_actor(), session, motion, at)
     return redirect_to_session(code, False)
 
 
@@ -106,7 +106,7 @@ def call_joint_vote(code: str) -> Any:
     session, numbers = queries.session(code), set(request.form.getlist("item", type=int))
     return handle_form(
         None,
-        lambda at: joint_actions.call_joint_vote(get_actor(), session, numbers, at),
+        lambda at: joint_vote_actions.call_joint_vote(get_actor(), session, numbers, at),
         lambda refused: chair_page(code, extra=format_item_refusal(refused)),
         lambda _: redirect_to_session(code, False),
         within=begin_write,
@@ -120,5 +120,5 @@ def request_separate_vote(code: str, number: int) -> Any:
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:
-        joint_actions.request_separate_vote(get_actor(), session, item, at)
+        joint_vote_actions.request_separate_vote(get_actor(), session, item, at)
     return redirect_to_session(code, own="chair" not in request.form)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council import notifications, refusals
-from micro_projects.deliberation.council.observers import queries as observer_queries
+from micro_projects.deliberation.council.observers import queries
 from micro_projects.deliberation.council.observers.models import SessionObserver
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions.actions import url
@@ -34,7 +34,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     person = _get_observer_id(by, session, entry_code)
     members = {member.person_id for member in member_queries.members_of(session)}
     require(person not in members, refusals.MEMBER_IS_NO_OBSERVER)
-    observers = observer_queries.observers(session)
+    observers = queries.observers(session)
     require(all(observer.row.person_id != person for observer in observers), refusals.ALREADY_OBSERVER)
     row = SessionObserver(
         session_id=session.id, person_id=person, at=now, entered_by=by.id, cancelled_at=None
@@ -42,7 +42,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     db.session.add(row)
     db.session.flush()
     behalf = person if person != by.id else None
-    journal.write_audit_entry(by, "observer.sign_up", session.ref, now, on_behalf_of=behalf)
+    audit_trail.write_audit_entry(by, "observer.sign_up", session.ref, now, on_behalf_of=behalf)
     rank = len(observers) + 1
     return rank if rank <= session.observers else None
 
@@ -55,7 +55,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _get_observer_id(by, session, entry_code)
-    observers = observer_queries.observers(session)
+    observers = queries.observers(session)
     sign_up_entry = require_found(
         next((observer for observer in observers if observer.row.person_id == person), None),
         refusals.NOT_OBSERVER,
@@ -63,7 +63,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     sign_up_entry.row.cancelled_at = now
     db.session.flush()
     behalf = person if person != by.id else None
-    journal.write_audit_entry(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
+    audit_trail.write_audit_entry(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
     next_waiting = next((observer for observer in observers if observer.seat is None), None)
     if sign_up_entry.seat is not None and next_waiting is not None:
         message = build_message(notifications.OBSERVER_SEAT, session=session.code)
@@ -76,6 +76,6 @@ def _get_observer_id(by: Actor, session: CouncilSession, entry_code: str) -> int
     """
     if entry_code:
         require(by.holds(frozenset({"worker"}), session.path), refusals.COUNTER_ONLY)
-        return people.get_roll_listing(entry_code.strip(), session.place_id).entry.person_id
+        return people_queries.get_roll_listing(entry_code.strip(), session.place_id).entry.person_id
     require(by.roll_entry(session.place_id) is not None, NOT_ON_ROLL)
     return by.id

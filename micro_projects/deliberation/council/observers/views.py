@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page
-from micro_projects.deliberation.council.observers import actions as observer_actions
+from micro_projects.deliberation.council.observers import actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.forms import AssistedResidentForm
@@ -33,7 +33,7 @@ def observe(code: str) -> Any:
     form = AssistedResidentForm()
     return handle_form(
         None,
-        lambda at: observer_actions.sign_up(get_actor(), queries.session(code), at, entry_code=form.whom()),
+        lambda at: actions.sign_up(get_actor(), queries.session(code), at, entry_code=form.whom()),
         lambda refused: session_page(code, observing=form, extra=format_refusal_lines(refused)),
         lambda _: _redirect_after_sign_up(code, form),
     )
@@ -45,7 +45,7 @@ def observe_no_more(code: str) -> Any:
     """Cancel a sign-up to observe a session."""
     form = AssistedResidentForm()
     with begin_write() as at:
-        observer_actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
+        actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
     return _redirect_after_sign_up(code, form)
 
 
@@ -65,7 +65,7 @@ def observers(code: str) -> Any:
         session=session,
         place=place,
         observers=observer_queries.observers(session),
-        opens=session.state in observer_actions.OPEN,
+        opens=session.state in actions.OPEN,
         counter=may(get_actor(), "people.roll", place.id, place.path),
     )
 

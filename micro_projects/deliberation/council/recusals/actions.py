@@ -5,22 +5,21 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_refusals
-from micro_projects.deliberation.council.motions.vote_leaving import has_voted_now, take_back_vote
-from micro_projects.deliberation.council.recusals import finding as recusal_finding
+from micro_projects.deliberation.council.motions.vote_removal import has_voted_now, take_back_vote
+from micro_projects.deliberation.council.recusals import conflict_detection
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals import rules as recusal_rules
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
@@ -56,7 +55,7 @@ def recuse(
         queries.chairs(by, session) or by.id == person_id,
         refusals.FOR_ANOTHER,
     )
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(person_id in session_state.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in session_state.recused(item), refusals.ALREADY_RECUSED)
     if by.id != person_id:  # the chair acts only for members the room can hear, and not after they have voted
@@ -65,7 +64,7 @@ def recuse(
         is_being_voted = session_state.voting is not None and session_state.voting.item_id == item.id
         require(not (is_being_voted and has_voted_now(session_state, person_id)), vote_refusals.VOTED_NOW)
     record_recusal(by, session_state, item, person_id, "declared", reason, now)
-    journal.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
+    audit_trail.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
 
 
 def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> None:
@@ -80,11 +79,13 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
     """
     subjects = _build_conflict_subjects(session, items)
     members = {member.person_id for member in member_queries.members_of(session)} if subjects else set()
-    grounds_per_item = recusal_finding.grounds_of(list(subjects.values()), members, queries.day_of(session))
+    grounds_per_item = conflict_detection.grounds_of(
+        list(subjects.values()), members, queries.day_of(session)
+    )
     ordered = recusal_queries.list_ordered_recusals([item.id for item in subjects]) if subjects else []
     if not (any(grounds_per_item) or ordered):
         return
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     for item, grounds in zip(subjects, grounds_per_item, strict=True):
         ordered_ids = {person_id for item_id, person_id in ordered if item_id == item.id} & members
         for person_id in sorted(ordered_ids - grounds.keys() - session_state.recused(item)):
@@ -110,12 +111,14 @@ def interests_in_each(
 ) -> dict[AgendaItem, dict[int, str]]:
     """Return, for each item subject to recusal, which of `people` have a conflict of interest: {person id: ground}."""
     subjects = _build_conflict_subjects(session, items)
-    return dict(zip(subjects, recusal_finding.grounds_of(list(subjects.values()), people, on), strict=True))
+    return dict(
+        zip(subjects, conflict_detection.grounds_of(list(subjects.values()), people, on), strict=True)
+    )
 
 
 def _build_conflict_subjects(
     session: CouncilSession, items: Sequence[AgendaItem]
-) -> dict[AgendaItem, recusal_finding.ConflictSubject]:
+) -> dict[AgendaItem, conflict_detection.ConflictSubject]:
     """Return the conflict-of-interest search parameters for each of `items` that is subject to recusal."""
     subject_by_item = {
         item: (item.subject_kind, item.subject_id)
@@ -126,7 +129,7 @@ def _build_conflict_subjects(
     }
     metres = distances(session, [subject_id for _, subject_id in subject_by_item.values()])
     return {
-        item: recusal_finding.ConflictSubject(kind, subject_id, session.place_id, metres[subject_id])
+        item: conflict_detection.ConflictSubject(kind, subject_id, session.place_id, metres[subject_id])
         for item, (kind, subject_id) in subject_by_item.items()
     }
 
@@ -136,11 +139,12 @@ def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, 
     interest. It comes from the subject's cycle rules, or else the community's.
     """
     metres = {
-        subject_id: cycle.pack.recusal_metres for subject_id, cycle in cycles.of_subjects(subject_ids).items()
+        subject_id: cycle.pack.recusal_metres
+        for subject_id, cycle in cycle_queries.of_subjects(subject_ids).items()
     }
     others = set(subject_ids) - metres.keys()
     return metres | (
-        dict.fromkeys(others, cycles.ruleset_of(session.place_id).recusal_metres) if others else {}
+        dict.fromkeys(others, cycle_queries.ruleset_of(session.place_id).recusal_metres) if others else {}
     )
 
 
@@ -186,7 +190,7 @@ def challenge(
     require(item.state == "waiting", recusal_rules.ITEM_BEGUN)
     require(reason, recusal_rules.NO_REASON)
     require(person_id != by.id, recusal_rules.NOT_YOURSELF)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(person_id in session_state.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in session_state.recused(item), refusals.ALREADY_RECUSED)
     require(not recusal_queries.has_challenged(item.id, person_id, by.id), recusal_rules.CHALLENGED_ALREADY)
@@ -201,7 +205,7 @@ def challenge(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
     message = build_message(CHALLENGED, session=session.code, item=item.number)
@@ -218,7 +222,7 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
     item = db.session.get_one(AgendaItem, challenge.item_id)
     open_challenges = recusal_queries.still_open(challenge.item_id, challenge.person_id)
     if carried and not recusal_queries.is_recused(item.id, challenge.person_id):
-        session_state = halls.load_session_state(db.session.get_one(CouncilSession, item.session_id))
+        session_state = state.load_session_state(db.session.get_one(CouncilSession, item.session_id))
         record_recusal(by, session_state, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
     for open_challenge in open_challenges:
         _close_challenge(open_challenge, "carry" if carried else "lose", by, now)
@@ -239,7 +243,7 @@ def _close_challenge(challenge: Challenge, act: str, by: Actor | None, now: date
     """
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
-    journal.apply_transition(
+    audit_trail.apply_transition(
         challenge,
         recusal_rules.CHALLENGE,
         act,

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.recusals import finding as recusal_finding
-from micro_projects.deliberation.council.recusals import interest_queries, interest_rules
+from micro_projects.deliberation.council.recusals import conflict_detection, interest_queries, interest_rules
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.interest_rules import KINDS
 from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose, has_log
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log.writer import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -74,7 +73,7 @@ def declare(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    audit_trail.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
     _disclose_interests(by, place, now)
     return row
 
@@ -85,7 +84,7 @@ def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
     row = interest_queries.get_own_interest(place.id, by.id, interest_id)
     row.until_on = max(now.astimezone(ZONE).date(), row.since_on)
     db.session.flush()
-    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    audit_trail.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
     _disclose_interests(by, place, now)
 
 
@@ -99,10 +98,10 @@ def put_on_map(by: Actor, place: Place, interest_id: int, at: Location, now: dat
     require(row.point is None, interest_rules.HAS_POINT)
     map_ = require_found(map_queries.in_force(place.id), interest_rules.NO_MAP)
     require(map_.map.extent.holds(at.lon, at.lat), interest_rules.OFF_THE_MAP)
-    wrapped = require_found(people.key_of(by.id), interest_rules.NO_INTEREST)
-    row.point = recusal_finding.encrypt_location(wrapped, at)
+    wrapped = require_found(people_queries.key_of(by.id), interest_rules.NO_INTEREST)
+    row.point = conflict_detection.encrypt_location(wrapped, at)
     db.session.flush()
-    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    audit_trail.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
 
 
 def _disclose_interests(by: Actor, place: Place, now: datetime) -> None:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -46,7 +46,7 @@ class Interest(Base):
     until_on: Mapped[date | None]
     at: Mapped[datetime] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.redact_column_among(
+        redacted_columns.redact_column_among(
             text, "member.interests", LogEntry.place_id == place_id, LogEntry.issued_at == at
         )
     )

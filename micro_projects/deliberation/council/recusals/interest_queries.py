@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, or_, select
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
@@ -98,6 +98,6 @@ def on_roll(code: str, name: str) -> int | None:
     """Return the id of the person on the roll whose entry code and name both match, or None."""
     query = select(RollEntry.person_id).where(RollEntry.code == code.strip(), RollEntry.removed_at.is_(None))
     person_id = db.session.scalar(query)
-    if person_id is None or people.secret(person_id, "name") != name.strip():
+    if person_id is None or people_queries.secret(person_id, "name") != name.strip():
         return None
     return person_id

@@ -7,7 +7,7 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.places import map_queries
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries, interest_rules
@@ -33,7 +33,7 @@ SIZES = (288, 640)
 @allow("council.read")
 def interest_register(place: str) -> Any:
     """Show every council member's declared interests, including ended ones and who has declared nothing."""
-    community = places.community(place)
+    community = place_queries.community(place)
     return render_template(
         "deliberation/council/recusals/register.html",
         place=community,
@@ -48,7 +48,7 @@ def interest_register(place: str) -> Any:
 @allow("council.declare_interests")
 def interests(place: str) -> Any:
     """Show the current member's declarations of interest, or submit a new one."""
-    community, form = places.community(place), DeclareInterest()
+    community, form = place_queries.community(place), DeclareInterest()
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
     def build_next_url(row: Interest) -> str:
@@ -95,7 +95,7 @@ def _render_own_interests(place: Place, form: DeclareInterest, extra: Any = None
 @allow("council.declare_interests")
 def end_interest(place: str, interest: int) -> Any:
     """End one of the current member's declarations of interest."""
-    community = places.community(place)
+    community = place_queries.community(place)
     with publish() as at:
         interest_actions.end(get_actor(), community, interest, at)
     return redirect(url_for("council.interests", place=place), 303)
@@ -105,7 +105,7 @@ def end_interest(place: str, interest: int) -> Any:
 @allow("council.declare_interests")
 def interest_point(place: str, interest: int) -> Any:
     """Show a map on which a member marks a declared property, or store the clicked location, which stays private."""
-    community = places.community(place)
+    community = place_queries.community(place)
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
     row = interest_queries.get_own_interest(community.id, get_actor().id, interest)
     map_ = require_found(map_queries.in_force(community.id), interest_rules.NO_MAP)

@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycles
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.recusals import actions as recusal_actions
+from micro_projects.deliberation.council.recusals import actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals import rules as recusal_rules
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.seats.forms import ChallengeForm
-from micro_projects.deliberation.council.sessions import queries, rules, wording
+from micro_projects.deliberation.council.sessions import queries, rules, stored_messages
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow, may
@@ -51,7 +51,8 @@ def _render_recusals_page(
         *(
             SelectChoice(
                 str(agenda_item.number),
-                f"{agenda_item.number}. {wording.format_stored_message(agenda_item.title, agenda_item.title_facts)}",
+                f"{agenda_item.number}. "
+                f"{stored_messages.format_stored_message(agenda_item.title, agenda_item.title_facts)}",
             )
             for agenda_item in open_items
         ),
@@ -65,7 +66,7 @@ def _render_recusals_page(
         for agenda_item in items
         if agenda_item.subject_id and agenda_item.purpose not in rules.NO_RECUSAL
     ]
-    distances = set(recusal_actions.distances(session, subject_ids).values())
+    distances = set(actions.distances(session, subject_ids).values())
     is_participant = bool(
         actor
         and (
@@ -86,10 +87,10 @@ def _render_recusals_page(
         states=recusal_rules.CHALLENGE_STATES,
         sources=recusal_rules.SOURCES,
         no_recusal=rules.NO_RECUSAL,
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
         inside=is_participant,
         own=actor.person_id if actor else None,
-        metres=sorted(distances) or [cycles.ruleset_of(session.place_id).recusal_metres],
+        metres=sorted(distances) or [cycle_queries.ruleset_of(session.place_id).recusal_metres],
         may_challenge=session.state in queries.LIVE
         and bool(open_items)
         and may(actor, "session.challenge", session.place_id, session.path),
@@ -119,7 +120,7 @@ def challenge(code: str) -> Any:
         """Submit the recusal challenge against the selected member."""
         member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))
-        recusal_actions.challenge(get_actor(), session, item, member, form.reason.data.strip(), at)
+        actions.challenge(get_actor(), session, item, member, form.reason.data.strip(), at)
 
     return handle_form(
         form,

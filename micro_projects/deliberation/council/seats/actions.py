@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats import queries, rules
+from micro_projects.deliberation.council.seats.action_helpers import disclose_about_seat, note_vacancy
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
-from micro_projects.deliberation.council.seats.writing import disclose_about_seat, note_vacancy
-from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -59,9 +58,9 @@ def make_seat(
     now: datetime,
 ) -> CouncilSeat:
     """Create, publish and return a council seat. The caller must check the permission."""
-    require(not seat_queries.number_taken(place.id, number), seat_rules.SEAT_NUMBER_TAKEN)
-    require((kind == "grid") == (grid is not None), seat_rules.SEAT_NEEDS_GRID)
-    require(grid is None or grid.parent_id == place.id, seat_rules.SEAT_NEEDS_GRID)
+    require(not queries.number_taken(place.id, number), rules.SEAT_NUMBER_TAKEN)
+    require((kind == "grid") == (grid is not None), rules.SEAT_NEEDS_GRID)
+    require(grid is None or grid.parent_id == place.id, rules.SEAT_NEEDS_GRID)
     row = CouncilSeat(
         place_id=place.id,
         number=number,
@@ -72,7 +71,7 @@ def make_seat(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "council.add_seat", None, now, seat=number, place=place.id)
+    audit_trail.write_audit_entry(by, "council.add_seat", None, now, seat=number, place=place.id)
     disclose_about_seat(
         "seat.made",
         build_message(MADE, number=number, seat=name),
@@ -91,7 +90,7 @@ def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
     seat = db.session.get_one(CouncilSeat, seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.vacant", place.id, place.path)
-    if seat_queries.open_vacancy(seat_id) is None:
+    if queries.open_vacancy(seat_id) is None:
         note_vacancy(by, place, seat, since, now, early=False)
 
 
@@ -105,10 +104,10 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
     permit(by, "seat.overdue", place.id, place.path)
     vacancy.overdue_at = now
     db.session.flush()
-    journal.write_audit_entry(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
-    election = seat_queries.running(vacancy.id)
+    audit_trail.write_audit_entry(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
+    election = queries.running(vacancy.id)
     counted = election is not None and election.state == "counted"
-    holders = people.holders(place.path, now, ("affairs",) if counted else HOLDS)
+    holders = people_queries.holders(place.path, now, ("affairs",) if counted else HOLDS)
     days = {"since": {"day": vacancy.since_on.isoformat()}, "due": {"day": vacancy.due_on.isoformat()}}
     message = build_message(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
     disclose_about_seat(
@@ -131,8 +130,8 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
 
 def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetime) -> None:
     """Notify a member that their term ends on `until`; run by the scheduler 30 days before."""
-    place = places.place(place_code)
+    place = place_queries.place(place_code)
     permit(by, "seat.remind", place.id, place.path)
-    journal.write_audit_entry(by, "seat.remind", None, now, place=place.id, person=person_id)
+    audit_trail.write_audit_entry(by, "seat.remind", None, now, place=place.id, person=person_id)
     message = build_message(TERM_ENDS, until={"day": until.isoformat()})
     inbox.send_notification([person_id], message, f"/c/{place_code}/council", now)

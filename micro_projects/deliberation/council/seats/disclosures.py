@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.deliberation.council.recusals import interest_rules
-from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats import rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
@@ -64,6 +64,6 @@ KINDS = (
 CODES = {
     "chosen": CHOSEN,
     "interest_kind": interest_rules.KINDS,
-    "seat_kind": seat_rules.SEAT_KINDS,
-    "member.why": seat_rules.LEFT,
+    "seat_kind": rules.SEAT_KINDS,
+    "member.why": rules.LEFT,
 }

@@ -9,21 +9,20 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.seats import member_actions
-from micro_projects.deliberation.council.seats import queries as seat_queries
+from micro_projects.deliberation.council.seats import member_actions, queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats.action_helpers import disclose_about_seat
 from micro_projects.deliberation.council.seats.models import ByElection, Candidate, CouncilSeat
 from micro_projects.deliberation.council.seats.queries import NamedCandidate
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
-from micro_projects.deliberation.council.seats.writing import disclose_about_seat
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log import writer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -61,8 +60,8 @@ def announce(
     """
     permit(by, "seat.announce", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    vacancy = require_found(seat_queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
-    require(seat_queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
+    vacancy = require_found(queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
+    require(queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
     require(how in rules.CHOSEN, refusals.WRONG_CHOICE)
     require(held_on > today, seat_rules.HELD_IN_PAST)
     require(until_on > held_on, TERM_OF_NO_DAY)
@@ -84,10 +83,10 @@ def announce(
     for number, person_id in enumerate(candidates, 1):
         db.session.add(Candidate(by_election_id=row.id, person_id=person_id, number=number))
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "seat.announce", None, now, seat=seat.number, place=place.id, by_election=row.id
     )
-    nominees = seat_queries.candidates(row.id)
+    nominees = queries.candidates(row.id)
     on = {"day": held_on.isoformat()}
     msgid = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
     disclose_about_seat(
@@ -110,7 +109,7 @@ def announce(
         venue=venue,
     )
     if how == "lot":
-        row.log_root = disclosing.root(disclosing.current_log())
+        row.log_root = writer.root(writer.current_log())
         db.session.flush()
     return row
 
@@ -121,11 +120,11 @@ def _validate_candidates(place: Place, seat: CouncilSeat, logins: Sequence[str],
     Raises `Refused` if one is outside the seat's constituency, listed twice, or a current or incoming member.
     """
     require(logins, seat_rules.NO_CANDIDATES)
-    sitting = seat_queries.in_office(place.id, on, None)
+    sitting = queries.in_office(place.id, on, None)
     person_ids: list[int] = []
     for line, login in enumerate(logins, 1):
-        account = people.account(login)
-        entry = people.entry_of(account.person_id) if account else None
+        account = people_queries.account(login)
+        entry = people_queries.entry_of(account.person_id) if account else None
         is_eligible = entry is not None and entry.place_id == place.id
         if seat.kind == "grid":
             is_eligible = is_eligible and entry is not None and entry.grid_id == seat.grid_id
@@ -155,7 +154,7 @@ def count(
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)
-    nominees = seat_queries.candidates(row.id)
+    nominees = queries.candidates(row.id)
     if row.how == "lot":
         require(seat_rules.is_six_dice(number), seat_rules.NOT_SIX_DICE)
         assert row.log_root is not None
@@ -177,7 +176,7 @@ def count(
     if winner is None:
         _void_election(by, place, row, TIED, now)
         return False
-    journal.apply_transition(row, BY_ELECTION, "count", by=by, at=now, place=place.id)
+    audit_trail.apply_transition(row, BY_ELECTION, "count", by=by, at=now, place=place.id)
     return True
 
 
@@ -192,9 +191,9 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     require(by.id != row.winner_id, seat_rules.OWN_ELECTION)
     assert row.winner_id is not None
     row.certified_by = by.id
-    journal.apply_transition(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
+    audit_trail.apply_transition(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
-    nominees = seat_queries.candidates(row.id)
+    nominees = queries.candidates(row.id)
     name = next(nominee.name for nominee in nominees if nominee.row.person_id == row.winner_id)
     disclose_about_seat(
         "seat.result",
@@ -206,7 +205,7 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
         certified_by=mark_person_name(by.name),
         winner=mark_person_name(name),
     )
-    vacancy = seat_queries.open_vacancy(seat.id)
+    vacancy = queries.open_vacancy(seat.id)
     today = now.astimezone(ZONE).date()
     since = max(today, vacancy.since_on) if vacancy else today
     member_actions.seat_member(by, place, row.winner_id, seat, row.how, since, row.until_on, now)
@@ -226,11 +225,11 @@ def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -
 
 def _void_election(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
     """Void a by-election and publish the reason; raises `Refused` if `by` is a candidate in it."""
-    nominees = seat_queries.candidates(row.id)
+    nominees = queries.candidates(row.id)
     refusal = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
     require(all(nominee.row.person_id != by.id for nominee in nominees), refusal)
     row.reason = reason
-    journal.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
+    audit_trail.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     disclose_about_seat(
         "seat.by_election_void",

@@ -19,7 +19,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.recusals import interest_rules
-from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats import rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.web.forms import Form, ValidationError, at_most, required, to_half_width
@@ -43,7 +43,7 @@ class AddSeat(Form):
     number = IntegerField(_l("席位号"), [InputRequired(_l("请填写席位号。")), NumberRange(1, 999)])
     kind = SelectField(
         _l("代表什么"),
-        choices=[SelectChoice(code, _l(label)) for code, label in seat_rules.SEAT_KINDS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in rules.SEAT_KINDS.items()],
     )
     grid = SelectField(_l("哪个网格（网格席位必选）"), [Optional()])
     name = StringField(
@@ -70,7 +70,7 @@ class EndMember(Form):
     """Form for ending a member's term early."""
 
     why = SelectField(
-        _l("离任原因"), choices=[SelectChoice(code, _l(label)) for code, label in seat_rules.LEFT.items()]
+        _l("离任原因"), choices=[SelectChoice(code, _l(label)) for code, label in rules.LEFT.items()]
     )
     on = DateField(_l("从哪一天起不再任职"), [required()])
     submit = SubmitField(_l("登记离任"))

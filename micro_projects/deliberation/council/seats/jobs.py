@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date, datetime, time, timedelta
 
-from micro_projects.community.journal.waiting import TODAY, any_of
+from micro_projects.community.audit_trail.time_placeholders import TODAY, any_of
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals.models import Challenge
-from micro_projects.deliberation.council.seats import actions as seat_actions
-from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats import actions, queries, rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
 from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.extensions import db
@@ -32,21 +30,21 @@ def _to_local_midnight(on: date) -> datetime:
 
 def empty(now: datetime) -> Iterator[Due]:
     """Yield a job for each empty council seat that has no vacancy record."""
-    for seat in seat_queries.list_unrecorded_vacancies(_to_local_date(now)):
+    for seat in queries.list_unrecorded_vacancies(_to_local_date(now)):
         yield Due(f"{seat.seat_id}:{seat.since_on}", _to_local_midnight(seat.since_on))
 
 
 def record_vacancy(due: Due, now: datetime) -> None:
     """Record the vacancy of the council seat named by `due`, with its by-election deadline."""
     seat_id, since = due.key.split(":")
-    unnoted = seat_queries.select_unnoted(_to_local_date(now)).where(CouncilSeat.id == int(seat_id))
+    unnoted = queries.select_unnoted(_to_local_date(now)).where(CouncilSeat.id == int(seat_id))
     require_due(db.session.execute(unnoted).first())
-    seat_actions.vacant(CLOCK_ACTOR, int(seat_id), date.fromisoformat(since), now)
+    actions.vacant(CLOCK_ACTOR, int(seat_id), date.fromisoformat(since), now)
 
 
 def late(now: datetime) -> Iterator[Due]:
     """Yield a job for each vacant council seat that was not filled by its deadline."""
-    for vacancy in seat_queries.overdue(_to_local_date(now)):
+    for vacancy in queries.overdue(_to_local_date(now)):
         yield Due(str(vacancy.id), _to_local_midnight(vacancy.due_on + timedelta(days=1)))
 
 
@@ -54,24 +52,20 @@ def disclose_late(due: Due, now: datetime) -> None:
     """Publish that the vacant council seat named by `due` was not filled in time."""
     vacancy = db.session.get_one(Vacancy, int(due.key))
     require_due(vacancy.filled_at is None)
-    seat_actions.overdue(CLOCK_ACTOR, vacancy, now)
+    actions.overdue(CLOCK_ACTOR, vacancy, now)
 
 
 def ending(now: datetime) -> Iterator[Due]:
     """Yield a job for each council term that ends within 30 days."""
     today = _to_local_date(now)
-    for holding_id, person_id, until, place in seat_queries.terms_ending(
-        today, today + seat_rules.TERM_ENDING
-    ):
-        yield Due(
-            f"{holding_id}:{person_id}:{until}:{place}", _to_local_midnight(until - seat_rules.TERM_ENDING)
-        )
+    for holding_id, person_id, until, place in queries.terms_ending(today, today + rules.TERM_ENDING):
+        yield Due(f"{holding_id}:{person_id}:{until}:{place}", _to_local_midnight(until - rules.TERM_ENDING))
 
 
 def remind(due: Due, now: datetime) -> None:
     """Notify the member named by `due` that their term is ending."""
     _, person_id, until, place = due.key.split(":")
-    seat_actions.remind(CLOCK_ACTOR, int(person_id), date.fromisoformat(until), place, now)
+    actions.remind(CLOCK_ACTOR, int(person_id), date.fromisoformat(until), place, now)
 
 
 def unanswered(now: datetime) -> Iterator[Due]:
@@ -94,7 +88,7 @@ JOBS = (
         "seat.remind",
         ending,
         remind,
-        among=any_of(seat_queries.select_terms_ending(TODAY, TODAY + seat_rules.TERM_ENDING)),
+        among=any_of(queries.select_terms_ending(TODAY, TODAY + rules.TERM_ENDING)),
     ),
     Job("recusal.settle", unanswered, settle, among=Challenge.state == "open"),
 )

@@ -8,20 +8,23 @@ from __future__ import annotations
 
 from datetime import date, datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.seats import member_queries
+from micro_projects.deliberation.council.seats import member_queries, rules
 from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.seats import rules as seat_rules
+from micro_projects.deliberation.council.seats.action_helpers import (
+    close_vacancy,
+    disclose_about_seat,
+    note_vacancy,
+)
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
-from micro_projects.deliberation.council.seats.writing import close_vacancy, disclose_about_seat, note_vacancy
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -52,10 +55,10 @@ def add_member(
     Raises `Refused` if the seat was vacated mid-term, which requires a by-election, or one is running.
     """
     permit(by, "council.add_member", place.id, place.path)
-    require(seat.place_id == place.id, seat_rules.NO_SEAT)
+    require(seat.place_id == place.id, rules.NO_SEAT)
     vacancy = seat_queries.open_vacancy(seat.id)
-    require(vacancy is None or not vacancy.early, seat_rules.BY_ELECTION_ONLY)
-    require(vacancy is None or seat_queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
+    require(vacancy is None or not vacancy.early, rules.BY_ELECTION_ONLY)
+    require(vacancy is None or seat_queries.running(vacancy.id) is None, rules.BY_ELECTION_RUNS)
     return seat_member(by, place, person_id, seat, chosen, from_on, until_on, now)
 
 
@@ -75,7 +78,7 @@ def seat_member(
     """
     require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
-    require(not seat_queries.is_occupied(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
+    require(not seat_queries.is_occupied(seat.id, from_on, until_on), rules.SEAT_TAKEN)
     holding = people_actions.add_role_holding(
         by, place.id, person_id, "council_member", from_on, until_on, now
     )
@@ -85,7 +88,7 @@ def seat_member(
     )
     db.session.add(member)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "council.add_member", None, now, person=person_id, place=place.id, seat=seat.number
     )
     close_vacancy(seat, from_on, now)
@@ -111,17 +114,17 @@ def end_member(
 ) -> None:
     """End a member's term early, as of `on`, because they resigned in writing, left the roll or died."""
     permit(by, "council.end_member", place.id, place.path)
-    require(why in seat_rules.LEFT, refusals.WRONG_CHOICE)
+    require(why in rules.LEFT, refusals.WRONG_CHOICE)
     if why == "off_roll":
         entry = people_queries.entry_of(person_id)
-        require(entry is None or entry.place_id != place.id, seat_rules.NOT_OFF_ROLL)
+        require(entry is None or entry.place_id != place.id, rules.NOT_OFF_ROLL)
     _end_term(by, place, person_id, on, why, now)
 
 
 def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
     """Resign `by`'s own council seat as of `on`, which must not be in the past."""
     permit(by, "council.resign", place.id, place.path)
-    require(on >= now.astimezone(ZONE).date(), seat_rules.RESIGNED_IN_PAST)
+    require(on >= now.astimezone(ZONE).date(), rules.RESIGNED_IN_PAST)
     _end_term(by, place, by.id, on, "resigned", now)
 
 
@@ -132,19 +135,19 @@ def _end_term(by: Actor, place: Place, person_id: int, on: date, reason: str, no
     # a past session's quorum base must not change
     if last_session := member_queries.last_attended(place.id, person_id):
         earliest_day = queries.day_of(last_session) + timedelta(days=last_session.ended_at is not None)
-        require(on >= earliest_day, seat_rules.LEFT_BEFORE_SESSION, session=last_session.code)
+        require(on >= earliest_day, rules.LEFT_BEFORE_SESSION, session=last_session.code)
     holding.until_on = on
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "council.end_member", None, now, person=person_id, place=place.id, why=reason
     )
-    people_hooks.role_ended.emit(holding, now)
+    people_hookspecs.role_ended.emit(holding, now)
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
         return  # the role predates seats; its own log entry records the end
     had_left, row.left_why = bool(row.left_why), row.left_why or reason  # keep the first reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
         renewal.until_on = renewal.from_on
-        people_hooks.role_ended.emit(renewal, now)
+        people_hookspecs.role_ended.emit(renewal, now)
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]

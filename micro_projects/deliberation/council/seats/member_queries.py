@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, Select, exists, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries

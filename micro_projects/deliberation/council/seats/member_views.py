@@ -8,8 +8,8 @@ from typing import Any
 from flask import render_template, url_for
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people import queries as people
-from micro_projects.community.places import queries as places
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
@@ -37,7 +37,7 @@ def today() -> date:
 @allow("council.read")
 def members(place: str) -> Any:
     """Show a community's council seats, members and vacancies. A member also sees their upcoming recusals."""
-    community, actor = places.community(place), get_actor_or_none()
+    community, actor = place_queries.community(place), get_actor_or_none()
     sitting = queries.members(community.id, today())
     seats = seat_queries.seats(community.id, today())
     return render_template(
@@ -89,7 +89,7 @@ def _build_add_form(place: Place) -> AddMember:
 @allow("council.add_member")
 def add_member(place: str) -> Any:
     """Show the form for registering a member chosen in a regular election."""
-    community = places.community(place)
+    community = place_queries.community(place)
     _require_permission("council.add_member", community)
     return _render_form_page("add_member", community, _build_add_form(community))
 
@@ -98,13 +98,13 @@ def add_member(place: str) -> Any:
 @allow("council.add_member")
 def add_member_post(place: str) -> Any:
     """Register a member chosen in a regular election."""
-    community = places.community(place)
+    community = place_queries.community(place)
     _require_permission("council.add_member", community)
     form = _build_add_form(community)
 
     def register_member(at: datetime) -> Any:
         """Add the account named in the form as a council member."""
-        account = require_found(people.account(form.login.data), refusals.NO_ACCOUNT)
+        account = require_found(people_queries.account(form.login.data), refusals.NO_ACCOUNT)
         member_actions.add_member(
             get_actor(),
             community,
@@ -139,7 +139,7 @@ def _render_form_page(
 @allow("council.end_member")
 def end_member(place: str, token: str) -> Any:
     """Show or submit the form that ends a member's term early."""
-    community, form = places.community(place), EndMember()
+    community, form = place_queries.community(place), EndMember()
     _require_permission("council.end_member", community)
     sitting = queries.members(community.id, today())
     member = require_found(
@@ -161,7 +161,7 @@ def end_member(place: str, token: str) -> Any:
 @allow("council.resign")
 def resign(place: str) -> Any:
     """Show or submit the form with which the current member resigns."""
-    community, form = places.community(place), Resign()
+    community, form = place_queries.community(place), Resign()
     _require_permission("council.resign", community)
     return handle_form(
         form,

@@ -5,11 +5,11 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState
+from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -117,7 +117,7 @@ class ByElection(HasState, Base):
     reason: Mapped[str] = mapped_column(default="")
     """Why the by-election was voided."""
     reason_told: Mapped[str] = column_property(
-        telling.redact_column_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
+        redacted_columns.redact_column_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
     )
 
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Select, and_, func, or_, select
 
-from micro_projects.community.journal.waiting import Day
+from micro_projects.community.audit_trail.time_placeholders import Day
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, secrets
 from micro_projects.community.places.models import Place

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 
-from micro_projects.kernel import lot
+from micro_projects.kernel import random_draw
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import Machine, step
 
@@ -137,7 +137,7 @@ def is_six_dice(number: str) -> bool:
 
 def drawn(tokens: Sequence[str], log_root: bytes, number: str) -> str:
     """Return the token of the candidate who wins the random draw seeded by the log root and the public number."""
-    return lot.draw(tokens, log_root, number).order[0]
+    return random_draw.draw(tokens, log_root, number).order[0]
 
 
 def counts_right(entitled: int, took_part: int, votes: Sequence[int]) -> bool:

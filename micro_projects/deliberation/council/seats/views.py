@@ -8,12 +8,10 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.seats import actions as seat_actions
-from micro_projects.deliberation.council.seats import election_actions as seat_election_actions
-from micro_projects.deliberation.council.seats import queries as seat_queries
+from micro_projects.deliberation.council.seats import actions, election_actions, queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.forms import AddSeat, Announce, Count, Void
 from micro_projects.deliberation.council.seats.member_views import today
@@ -34,24 +32,24 @@ from micro_projects.web.preview import publish
 @allow("council.read")
 def council_seat(place: str, number: int) -> Any:
     """Show one council seat with its past and present members, vacancy and by-elections."""
-    return _render_seat_page(places.community(place), number)
+    return _render_seat_page(place_queries.community(place), number)
 
 
 def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
     """Render a council seat with its terms, vacancy and by-elections."""
-    seat, actor = seat_queries.seat(place.id, number), get_actor_or_none()
-    elections = seat_queries.by_elections(place.id, seat.id)
+    seat, actor = queries.seat(place.id, number), get_actor_or_none()
+    elections = queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
     record_version(latest.id if latest else 0)
     return render_template(
         "deliberation/council/seats/council_seat.html",
         place=place,
         seat=seat,
-        terms=seat_queries.terms(seat.id),
-        vacancy=seat_queries.open_vacancy(seat.id),
+        terms=queries.terms(seat.id),
+        vacancy=queries.open_vacancy(seat.id),
         latest=latest,
         earlier=elections[1:],
-        candidates=seat_queries.candidates(latest.id) if latest else [],
+        candidates=queries.candidates(latest.id) if latest else [],
         today=today(),
         kinds=seat_rules.SEAT_KINDS,
         chosen=rules.CHOSEN,
@@ -69,9 +67,9 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
 @allow("council.add_seat")
 def add_seat(place: str) -> Any:
     """Show or submit the form for creating a council seat."""
-    community, form = places.community(place), AddSeat()
+    community, form = place_queries.community(place), AddSeat()
     require(may(get_actor(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
-    grids = {grid.code: grid for grid in places.grids(community.id)}
+    grids = {grid.code: grid for grid in place_queries.grids(community.id)}
     form.grid.choices = [
         SelectChoice("", ""),
         *(SelectChoice(code, get_place_name(area)) for code, area in grids.items()),
@@ -80,7 +78,7 @@ def add_seat(place: str) -> Any:
     values = (form.number.data, form.kind.data, form.name.data, grid, form.from_on.data)
     return handle_form(
         form,
-        lambda at: seat_actions.add_seat(get_actor(), community, *values, at),
+        lambda at: actions.add_seat(get_actor(), community, *values, at),
         lambda refused: render_template(
             "deliberation/council/seats/add_seat.html",
             place=community,
@@ -96,14 +94,14 @@ def add_seat(place: str) -> Any:
 @allow("seat.announce")
 def announce(place: str, number: int) -> Any:
     """Show or submit the form for announcing a by-election for a seat."""
-    community, form = places.community(place), Announce()
+    community, form = place_queries.community(place), Announce()
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
-    seat = seat_queries.seat(community.id, number)
+    seat = queries.seat(community.id, number)
 
     def announce_election(at: datetime) -> None:
         """Announce the by-election described in the form."""
         values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
-        seat_election_actions.announce(get_actor(), community, seat, *values, at)
+        election_actions.announce(get_actor(), community, seat, *values, at)
 
     def render_page(refused: Refused | None) -> str:
         """Render the form for announcing a by-election, with any error."""
@@ -130,9 +128,9 @@ def _get_latest_by_election(place: Place, number: int) -> ByElection:
 
     Raises `Refused` if there is none or it is not the one the page showed.
     """
-    seat = seat_queries.seat(place.id, number)
-    elections = seat_queries.by_elections(place.id, seat.id)
-    row = seat_queries.by_election(place.id, elections[0].id if elections else 0)
+    seat = queries.seat(place.id, number)
+    elections = queries.by_elections(place.id, seat.id)
+    row = queries.by_election(place.id, elections[0].id if elections else 0)
     require_unchanged(row.id)
     return row
 
@@ -153,10 +151,10 @@ def _read_votes() -> dict[int, int]:
 @allow("seat.count")
 def count(place: str, number: int) -> Any:
     """Submit the vote counts, or the draw's public number, for a seat's by-election."""
-    community, form = places.community(place), Count()
+    community, form = place_queries.community(place), Count()
     return handle_form(
         form,
-        lambda at: seat_election_actions.count(
+        lambda at: election_actions.count(
             get_actor(),
             community,
             _get_latest_by_election(community, number),
@@ -176,10 +174,10 @@ def count(place: str, number: int) -> Any:
 @allow("seat.certify")
 def certify(place: str, number: int) -> Any:
     """Certify a seat's counted by-election, which seats the winner."""
-    community = places.community(place)
+    community = place_queries.community(place)
     return handle_form(
         None,
-        lambda at: seat_election_actions.certify(
+        lambda at: election_actions.certify(
             get_actor(), community, _get_latest_by_election(community, number), at
         ),
         lambda refused: _render_seat_page(community, number, extra=format_refusal_lines(refused)),
@@ -204,12 +202,12 @@ def not_certified(place: str, number: int) -> Any:
 
 def _handle_void_form(place: str, number: int) -> Any:
     """Handle the form that voids a seat's latest by-election."""
-    community, form = places.community(place), Void()
+    community, form = place_queries.community(place), Void()
 
     def void_election(at: datetime) -> Any:
         """Void the seat's latest by-election with the submitted reason."""
         row = _get_latest_by_election(community, number)
-        seat_election_actions.void(get_actor(), community, row, form.reason.data, at)
+        election_actions.void(get_actor(), community, row, form.reason.data, at)
 
     return handle_form(
         form,

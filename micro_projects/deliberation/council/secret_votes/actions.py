@@ -9,15 +9,13 @@ from datetime import datetime
 
 from sqlalchemy import delete, insert, select, update
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.actions import record_attempts
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
-from micro_projects.deliberation.council.secret_votes import keys as secret_keys
-from micro_projects.deliberation.council.secret_votes import queries as secret_queries
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.secret_votes import keys, queries
+from micro_projects.deliberation.council.sessions import state
 from micro_projects.deliberation.council.sessions.models import (
     CouncilSession,
     Motion,
@@ -27,6 +25,7 @@ from micro_projects.deliberation.council.sessions.models import (
     SecretSlip,
     SecretVote,
 )
+from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.extensions import db
 from micro_projects.kernel import base32, sealing
 from micro_projects.kernel.actor import Actor
@@ -41,7 +40,7 @@ VISITOR = Actor(None, "持表决码的成员")  # zh only
 
 def begin(motion: Motion) -> None:
     """Generate the key pair for a motion's secret vote and store its public key."""
-    db.session.add(SecretVote(motion_id=motion.id, public_key=secret_keys.pairs().make()))
+    db.session.add(SecretVote(motion_id=motion.id, public_key=keys.pairs().make()))
     db.session.flush()
 
 
@@ -53,7 +52,7 @@ def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> Non
     require(hall.here[person_id].channel != "phone", vote_refusals.SECRET_BY_PHONE)
     vote = db.session.get_one(SecretVote, motion.id)
     key = (SecretSealed.motion_id == motion.id, SecretSealed.person_id == person_id)
-    sealed = sealing.seal(vote.public_key, choice.encode(), secret_keys.SEALED_SIZE)
+    sealed = sealing.seal(vote.public_key, choice.encode(), keys.SEALED_SIZE)
     if person_id in hall.marks.get(motion.id, ()):
         db.session.execute(update(SecretSealed).where(*key).values(sealed=sealed))
         return
@@ -79,7 +78,7 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
     marks = hall.marks.get(motion.id, set())
     minimum = vote_rules.SMALLEST_SECRET
     require(len(marks) >= minimum, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=minimum)
-    key = require_found(secret_queries.key(motion.id), vote_refusals.KEY_GONE)
+    key = require_found(queries.key(motion.id), vote_refusals.KEY_GONE)
     query = select(SecretSealed.sealed).where(SecretSealed.motion_id == motion.id)
     choices = [sealing.unseal(key, sealed).decode() for sealed in db.session.scalars(query)]
     random.SystemRandom().shuffle(choices)
@@ -102,7 +101,7 @@ def drop(motion: Motion) -> None:
 
 def _destroy_vote_secrets(motion: Motion) -> None:
     """Delete a secret vote's sealed ballots, one-time codes and record, and destroy its key after the commit."""
-    secret_keys.destroy_after_commit(db.session.get_one(SecretVote, motion.id).public_key)
+    keys.destroy_after_commit(db.session.get_one(SecretVote, motion.id).public_key)
     for table in (SecretSealed, SecretSlip, SecretVote):
         db.session.execute(delete(table).where(table.motion_id == motion.id))
     db.session.flush()
@@ -116,19 +115,19 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     can overwrite the ballot.
     """
     permit(by, "motion.give_slip", session.place_id, session.path)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     _require_secret(session_state, motion)
     require(person_id in session_state.here, refusals.NOT_HERE)
     require(session_state.here[person_id].channel == "in_person", vote_refusals.SLIP_IN_ROOM)
     require(person_id in {member.person_id for member in session_state.voters(motion)}, refusals.RECUSED)
     require(person_id not in session_state.marks.get(motion.id, ()), vote_refusals.HAS_VOTED)
     code = base32.generate_code(SLIP_LENGTH)
-    mac = secret_keys.slip_mac(require_found(secret_queries.key(motion.id), vote_refusals.KEY_GONE), code)
+    mac = keys.slip_mac(require_found(queries.key(motion.id), vote_refusals.KEY_GONE), code)
     slip_conditions = (SecretSlip.motion_id == motion.id, SecretSlip.person_id == person_id)
     db.session.execute(delete(SecretSlip).where(*slip_conditions))
     row = {"motion_id": motion.id, "person_id": person_id, "mac": mac, "used": False}
     db.session.execute(insert(SecretSlip).values(row))
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "motion.give_slip", session.ref, now, motion=motion.number, person=person_id
     )
     return base32.grouped(code, SLIP_GROUP)
@@ -143,9 +142,9 @@ def vote_by_slip(
     `by` is always an anonymous actor, regardless of who is signed in on the shared tablet.
     """
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     _require_secret(session_state, motion)
-    slip = require_found(secret_queries.slip(motion.id, code), vote_refusals.NO_SLIP)
+    slip = require_found(queries.slip(motion.id, code), vote_refusals.NO_SLIP)
     require(not slip.used, vote_refusals.SLIP_USED)
     require(slip.person_id in {member.person_id for member in session_state.voters(motion)}, refusals.RECUSED)
     # A copy of the code must not overwrite a ballot cast on the member's own phone.
@@ -153,7 +152,7 @@ def vote_by_slip(
     cast(session_state, motion, slip.person_id, choice)
     slip.used = True
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "motion.vote", session.ref, now, motion=motion.number, person=slip.person_id
     )
 
@@ -166,10 +165,10 @@ def _require_secret(session_state: SessionState, motion: Motion) -> None:
 
 def can_open(motion: Motion) -> bool:
     """Return whether the private key of the motion's running secret vote is still available."""
-    return secret_queries.key(motion.id) is not None
+    return queries.key(motion.id) is not None
 
 
 def note_wrong(by: Actor, session_code: str, now: datetime) -> None:
     """Count a wrong voting code towards the session's rate limit. The code itself is not stored."""
     permit(by, "motion.vote_by_slip", 0, "")
-    record_attempts([secret_queries.attempt_key(session_code)], now)
+    record_attempts([queries.attempt_key(session_code)], now)

@@ -6,9 +6,9 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
-from micro_projects.deliberation.council.secret_votes import keys as secret_keys
+from micro_projects.deliberation.council.secret_votes import keys
 from micro_projects.deliberation.council.sessions.models import Motion, SecretSlip, SecretVote
 from micro_projects.extensions import db
 from micro_projects.kernel.sealing import PrivateKey
@@ -22,7 +22,7 @@ def slip(motion_id: int, code: str) -> SecretSlip | None:
     private = key(motion_id)
     if private is None:
         return None
-    mac = secret_keys.slip_mac(private, code)
+    mac = keys.slip_mac(private, code)
     return db.session.scalar(
         select(SecretSlip).where(SecretSlip.motion_id == motion_id, SecretSlip.mac == mac)
     )
@@ -31,7 +31,7 @@ def slip(motion_id: int, code: str) -> SecretSlip | None:
 def key(motion_id: int) -> PrivateKey | None:
     """Return the private key of a motion's running secret vote, or None if there is none."""
     vote = db.session.get(SecretVote, motion_id)
-    return secret_keys.pairs().private(vote.public_key) if vote is not None else None
+    return keys.pairs().private(vote.public_key) if vote is not None else None
 
 
 def running(session_id: int) -> Motion | None:
@@ -49,9 +49,9 @@ def public_keys() -> set[bytes]:
 
 def attempt_key(session_code: str) -> bytes:
     """Return the rate-limit key under which wrong codes on a session's tablet are counted."""
-    return people.vault().index("code_attempt", f"session|{session_code}")
+    return people_queries.vault().index("code_attempt", f"session|{session_code}")
 
 
 def minutes_to_wait(session_code: str, at: datetime) -> int:
     """Return the minutes to wait after too many wrong codes in a session, or 0. Correct codes are never delayed."""
-    return compute_wait_minutes(people.attempts([attempt_key(session_code)], at - WINDOW), at, TRIES)
+    return compute_wait_minutes(people_queries.attempts([attempt_key(session_code)], at - WINDOW), at, TRIES)

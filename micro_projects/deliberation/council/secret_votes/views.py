@@ -11,9 +11,9 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import read_choice, read_selected_members
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.secret_votes import actions as secret_actions
-from micro_projects.deliberation.council.secret_votes import queries as secret_queries
-from micro_projects.deliberation.council.sessions import queries, rules, wording
+from micro_projects.deliberation.council.secret_votes import actions
+from micro_projects.deliberation.council.secret_votes import queries as secret_vote_queries
+from micro_projects.deliberation.council.sessions import queries, rules, stored_messages
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
@@ -33,7 +33,7 @@ def give_slip(code: str, number: int) -> Any:
     with begin_write() as at:
         names = member_queries.names_in(session)
         issued = [
-            (names.get(person_id, ""), secret_actions.give_slip(get_actor(), session, motion, person_id, at))
+            (names.get(person_id, ""), actions.give_slip(get_actor(), session, motion, person_id, at))
             for person_id in dict.fromkeys(people)
         ]
     slips_url = url_for("council.slips", code=code, number=number)
@@ -58,7 +58,7 @@ def slips(code: str, number: int) -> Any:
         session=session,
         motion=motion,
         slips=issued,
-        shown=wording.format_stored_message,
+        shown=stored_messages.format_stored_message,
     )
     return _prevent_caching(Response(page))
 
@@ -77,8 +77,8 @@ def _render_tablet_page(code: str, errors: list[str] | None = None, status: int 
         "deliberation/council/vote_tablet.html",
         session=session,
         place=place,
-        motion=secret_queries.running(session.id),
-        shown=wording.format_stored_message,
+        motion=secret_vote_queries.running(session.id),
+        shown=stored_messages.format_stored_message,
         start=url_for("council.tablet", code=code),
         done="done" in request.args,
         errors=errors or [],
@@ -94,14 +94,14 @@ def tablet_vote(code: str) -> Any:
     try:
         choice = read_choice("choice", rules.VOTES)
         slip_code = base32.normalize_code(request.form.get("code", "")[:40])
-        require(base32.is_valid_code(slip_code, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
-        motion = secret_queries.running(session.id)
+        require(base32.is_valid_code(slip_code, actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
+        motion = secret_vote_queries.running(session.id)
         require(motion is not None, vote_refusals.NOTHING_SECRET)
         assert motion is not None
-        if secret_queries.slip(motion.id, slip_code) is None:
+        if secret_vote_queries.slip(motion.id, slip_code) is None:
             raise _record_wrong_code(code)
         with begin_write() as at:
-            secret_actions.vote_by_slip(secret_actions.VISITOR, session, motion, slip_code, choice, at)
+            actions.vote_by_slip(actions.VISITOR, session, motion, slip_code, choice, at)
     except Refused as refused:
         return _render_tablet_page(code, format_refusal_lines(refused), refused.refusal.status)
     return _prevent_caching(redirect(url_for("council.tablet", code=code, done=1), 303))
@@ -109,11 +109,11 @@ def tablet_vote(code: str) -> Any:
 
 def _record_wrong_code(code: str) -> Refused:
     """Return the error to raise for an unknown voting code, counting the attempt unless already rate-limited."""
-    minutes = secret_queries.minutes_to_wait(code, now())
+    minutes = secret_vote_queries.minutes_to_wait(code, now())
     if minutes:
         return Refused(vote_refusals.SLIP_WAIT, minutes=minutes)
     with begin_attempt() as at:
-        secret_actions.note_wrong(secret_actions.VISITOR, code, at)
+        actions.note_wrong(actions.VISITOR, code, at)
     return Refused(vote_refusals.NO_SLIP)
 
 

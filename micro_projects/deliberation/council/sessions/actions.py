@@ -5,30 +5,29 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.live import refusals as live_refusals
-from micro_projects.deliberation.council.live.now import in_session, settle
+from micro_projects.deliberation.council.live.state_updates import in_session, settle
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import vote_refusals
-from micro_projects.deliberation.council.motions.vote_leaving import has_voted_now, lapse, take_back_vote
-from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.hall import SessionState
+from micro_projects.deliberation.council.motions.vote_removal import has_voted_now, lapse, take_back_vote
+from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     Attendance,
     CouncilSession,
     QuorumCheck,
 )
-from micro_projects.deliberation.council.sessions.wording import facts_of
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.sessions.stored_messages import facts_of
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
@@ -87,7 +86,7 @@ def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaI
     Raises `Refused` beyond a committee's mandate.
     """
     committee_limits.require_within(session, [(rules.FREE, None)])
-    number = 1 + max((existing.number for existing in halls.load_session_state(session).items), default=0)
+    number = 1 + max((existing.number for existing in state.load_session_state(session).items), default=0)
     item = new_item(
         session,
         number,
@@ -108,7 +107,7 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
     require(not rules.is_too_late_to_open(now, session.starts_at), refusals.TOO_LATE_TO_OPEN)
     committee_limits.require_runs(session, queries.day_of(session))
-    journal.apply_transition(session, rules.SESSION, "check_in", by=by, at=now)
+    audit_trail.apply_transition(session, rules.SESSION, "check_in", by=by, at=now)
 
 
 @in_session
@@ -118,7 +117,7 @@ def check_in_all(
     """Check in the members `people` by `channel`. Anyone but the chair may only check themselves in, as online."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    session_state, chairs = halls.load_session_state(session), queries.chairs(by, session)
+    session_state, chairs = state.load_session_state(session), queries.chairs(by, session)
     for person_id in dict.fromkeys(people):
         require(chairs or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
         record_presence(by, session_state, person_id, channel, now)
@@ -130,7 +129,7 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session), refusals.ONLINE_ONLY)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     for person in dict.fromkeys(people):
         if person not in session_state.here:
             record_presence(by, session_state, person, "in_person", now)
@@ -161,7 +160,7 @@ def record_presence(
             entered_by=by.id,
         )
     )
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "session.check_in", hall.session.ref, now, person=person_id, channel=channel
     )
 
@@ -175,13 +174,13 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(person_id in session_state.here, refusals.NOT_HERE)
     require(by.id == person_id or not has_voted_now(session_state, person_id), vote_refusals.VOTED_NOW)
     take_back_vote(session_state, person_id)
     session_state.here[person_id].left_at = now
     db.session.flush()
-    journal.write_audit_entry(by, "session.leave", session.ref, now, person=person_id)
+    audit_trail.write_audit_entry(by, "session.leave", session.ref, now, person=person_id)
 
 
 def without_former_members(hall: SessionState, now: datetime) -> SessionState:
@@ -191,7 +190,7 @@ def without_former_members(hall: SessionState, now: datetime) -> SessionState:
         take_back_vote(hall, attendance.person_id)
         attendance.left_at = now
     db.session.flush()
-    return halls.load_session_state(hall.session) if former else hall
+    return state.load_session_state(hall.session) if former else hall
 
 
 @in_session
@@ -201,7 +200,7 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
     require(not rules.is_too_late_to_open(now, session.starts_at), refusals.TOO_LATE_TO_OPEN)
     committee_limits.require_runs(session, queries.day_of(session))
-    mark_opened(by, halls.load_session_state(session), now, now)
+    mark_opened(by, state.load_session_state(session), now, now)
 
 
 def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetime) -> None:
@@ -210,7 +209,7 @@ def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetim
     require(count.met, refusals.NO_QUORUM, **count._asdict())
     note_count(session, "opening", count, opened_at)
     session.chair_id, session.opened_at = by.id, opened_at
-    journal.apply_transition(
+    audit_trail.apply_transition(
         session, rules.SESSION, "open", by=by, at=now, present=count.present, base=count.base
     )
 
@@ -233,7 +232,7 @@ def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime)
     """Postpone an item to the next session; its motions lapse. Raises `Refused` during a named vote on it."""
     permit(by, "item.put_off", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     open_vote_running = (
         session_state.voting is not None
         and session_state.voting.item_id == item.id
@@ -256,7 +255,7 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
     """
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(session_state.voting is None, refusals.VOTE_RUNNING)
     if not session_state.count().met:
         end_without_quorum(by, session, session_state, now)
@@ -275,7 +274,7 @@ def mark_closed(by: Actor, hall: SessionState, ended_at: datetime, now: datetime
     note_count(session, "closing", count, ended_at)
     session.ended_at = ended_at
     _postpone_remaining_items(by, hall, now)
-    journal.apply_transition(
+    audit_trail.apply_transition(
         session, rules.SESSION, "close", by=by, at=now, present=count.present, base=count.base
     )
 
@@ -285,7 +284,7 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Adjourn a session for lack of quorum. Raises `Refused` if it has a quorum or its start time has not come."""
     permit(by, "session.adjourn", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     require(not session_state.count().met, refusals.HAS_QUORUM)
     end_without_quorum(by, session, session_state, now)
 
@@ -294,14 +293,14 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
 def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None:
     """End a session that was left open, or never opened or recorded; run by the scheduler."""
     permit(by, "session.adjourn_forgotten", session.place_id, session.path)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     if session.opened_at is not None:
         end_without_quorum(by, session, session_state, now)
         return
     # It may have been held on paper, so nothing is claimed about its attendance.
     _postpone_remaining_items(by, session_state, now)
     session.ended_at = now
-    journal.apply_transition(session, rules.SESSION, "adjourn", by=by, at=now)
+    audit_trail.apply_transition(session, rules.SESSION, "adjourn", by=by, at=now)
     message = build_message(UNRECORDED, session=session.code)
     disclose_about(session, "session.unrecorded", message, now, {"session": session.code})
 
@@ -310,7 +309,7 @@ def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None
 def adjourn_unrecalled(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Adjourn an open session that did not regain its quorum within the recall period; run by the scheduler."""
     permit(by, "session.adjourn_unrecalled", session.place_id, session.path)
-    session_state = halls.load_session_state(session)
+    session_state = state.load_session_state(session)
     lost = session.quorum_lost_at
     waited = lost is not None and now - lost >= timedelta(minutes=session.recall_minutes)
     require(session.state == "open" and waited and not session_state.count().met, live_refusals.WITHIN_RECALL)
@@ -329,7 +328,7 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, n
     _postpone_remaining_items(by, hall, now)
     session.ended_at = now
     session.without_quorum = not (count.met or hall.decisive())
-    journal.apply_transition(
+    audit_trail.apply_transition(
         session, rules.SESSION, "adjourn", by=by, at=now, present=count.present, base=count.base
     )
     disclose_about(
@@ -350,7 +349,7 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, n
 def _notify_officers(session: CouncilSession, now: datetime) -> None:
     """Notify the sub-district's officers that they may convene a third session after two without quorum."""
     place = db.session.get_one(Place, session.place_id)
-    officers = people.holders(session.path, now, ["officer"])
+    officers = people_queries.holders(session.path, now, ["officer"])
     message = build_message(notifications.THIRD, place=place.name)
     form_url = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
     inbox.send_notification((officer.person_id for officer in officers), message, form_url, now, at_once=True)
@@ -368,7 +367,7 @@ def _postpone_items(
 ) -> None:
     """Postpone the agenda items and let their pending motions lapse."""
     lapse(by, [motion for item in items for motion in session_state.pending(item)], now)
-    journal.transition_each(items, rules.ITEM, "put_off", by=by, at=now)
+    audit_trail.transition_each(items, rules.ITEM, "put_off", by=by, at=now)
 
 
 def members_changed(holding: RoleHolding, now: datetime) -> None:
@@ -377,5 +376,5 @@ def members_changed(holding: RoleHolding, now: datetime) -> None:
     """
     if holding.role == "council_member":
         for session in live_queries.running_in(holding.place_id):
-            without_former_members(halls.load_session_state(session), now)
+            without_former_members(state.load_session_state(session), now)
             settle(CLOCK_ACTOR, session, now)

@@ -6,7 +6,7 @@ from fractions import Fraction
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.apologies import models as apology_models
 from micro_projects.deliberation.council.committee import models as committee_models
@@ -14,9 +14,9 @@ from micro_projects.deliberation.council.live import models as live_models
 from micro_projects.deliberation.council.minutes import models as minutes_models
 from micro_projects.deliberation.council.motions.models import CouncilVote, Motion, RollPass
 from micro_projects.deliberation.council.observers import models as observer_models
+from micro_projects.deliberation.council.petitions import models as petition_models
 from micro_projects.deliberation.council.recusals import interest_models
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
-from micro_projects.deliberation.council.requirements import models as requirement_models
 from micro_projects.deliberation.council.seats.models import CouncilMember
 from micro_projects.deliberation.council.secret_votes.models import (
     SecretBallot,
@@ -26,8 +26,8 @@ from micro_projects.deliberation.council.secret_votes.models import (
     SecretVote,
 )
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.speaking import models as speaking_models
-from micro_projects.disclosure.redactions import telling
+from micro_projects.deliberation.council.speeches import models as speeche_models
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 __all__ = [
@@ -48,8 +48,8 @@ __all__ = [
     "live_models",
     "minutes_models",
     "observer_models",
-    "requirement_models",
-    "speaking_models",
+    "petition_models",
+    "speeche_models",
 ]
 
 
@@ -113,7 +113,9 @@ class CouncilSession(IsSubject, HasState, Base):
     @declared_attr
     def cancelled_reason_told(cls) -> Mapped[str]:
         """The cancellation reason for display, masked if it has been redacted from the public log."""
-        reason = telling.redact_column(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
+        reason = redacted_columns.redact_column(
+            cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said"
+        )
         return column_property(reason, deferred=True)
 
 

@@ -8,15 +8,15 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
 from micro_projects.deliberation.council.refusals import NO_ITEM, NO_SESSION
-from micro_projects.deliberation.council.sessions import statements
+from micro_projects.deliberation.council.sessions import cached_queries
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     Attendance,
@@ -24,19 +24,19 @@ from micro_projects.deliberation.council.sessions.models import (
     Motion,
     QuorumCheck,
 )
-from micro_projects.deliberation.council.sessions.requirement_queries import has_signed as has_signed
-from micro_projects.deliberation.council.sessions.requirement_queries import is_unmet as is_unmet
-from micro_projects.deliberation.council.sessions.requirement_queries import requirement as requirement
-from micro_projects.deliberation.council.sessions.requirement_queries import requirements as requirements
-from micro_projects.deliberation.council.sessions.requirement_queries import (
+from micro_projects.deliberation.council.sessions.petition_queries import has_signed as has_signed
+from micro_projects.deliberation.council.sessions.petition_queries import is_unmet as is_unmet
+from micro_projects.deliberation.council.sessions.petition_queries import requirement as requirement
+from micro_projects.deliberation.council.sessions.petition_queries import requirements as requirements
+from micro_projects.deliberation.council.sessions.petition_queries import (
     requirements_open as requirements_open,
 )
-from micro_projects.deliberation.council.sessions.requirement_queries import (
+from micro_projects.deliberation.council.sessions.petition_queries import (
     requirements_overdue as requirements_overdue,
 )
-from micro_projects.deliberation.council.sessions.requirement_queries import signatures as signatures
-from micro_projects.deliberation.council.sessions.requirement_queries import signed_by as signed_by
-from micro_projects.deliberation.council.sessions.requirement_queries import unmet as unmet
+from micro_projects.deliberation.council.sessions.petition_queries import signatures as signatures
+from micro_projects.deliberation.council.sessions.petition_queries import signed_by as signed_by
+from micro_projects.deliberation.council.sessions.petition_queries import unmet as unmet
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -71,7 +71,7 @@ def chairs(by: Actor, session: CouncilSession) -> bool:
 def members(place_id: int, on: date) -> list[Member]:
     """Return a community's council members in office on a date, in seat order, with identical names disambiguated."""
     by_person: dict[int, Member] = {}
-    for row in db.session.execute(*statements.members(place_id, on)):
+    for row in db.session.execute(*cached_queries.members(place_id, on)):
         by_person.setdefault(row[0], Member(*row))
     sitting = list(by_person.values())
     marks = [
@@ -97,7 +97,7 @@ def session(code: str) -> CouncilSession:
 
 def session_and_place(code: str) -> tuple[CouncilSession, Place]:
     """Return the session with this code and its community. Raises `Refused` (404) if there is none."""
-    row = require_found(db.session.execute(*statements.session_and_place(code)).first(), NO_SESSION)
+    row = require_found(db.session.execute(*cached_queries.session_and_place(code)).first(), NO_SESSION)
     return row[0], row[1]
 
 
@@ -199,7 +199,7 @@ def person_id(token: str) -> int | None:
 
 def attendance(session_id: int) -> Sequence[Attendance]:
     """Return a session's attendance rows in order of arrival."""
-    return db.session.scalars(*statements.attendance(session_id)).all()
+    return db.session.scalars(*cached_queries.attendance(session_id)).all()
 
 
 def checks(session_id: int) -> Sequence[QuorumCheck]:
@@ -246,7 +246,7 @@ class SignLine(NamedTuple):
 
 def sign_lines(session_id: int) -> list[SignLine]:
     """Return the signers of a session's minutes in all rounds, each with their latest signature."""
-    return [SignLine(*row) for row in db.session.execute(*statements.sign_lines(session_id))]
+    return [SignLine(*row) for row in db.session.execute(*cached_queries.sign_lines(session_id))]
 
 
 def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[int | None, list[Motion]]:
@@ -270,7 +270,7 @@ def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[in
 
 def name(person_id: int | None) -> str:
     """Return a person's public name, or an empty string if `person_id` is None."""
-    return people.names([person_id])[person_id] if person_id is not None else ""
+    return people_queries.names([person_id])[person_id] if person_id is not None else ""
 
 
 def holding(place_id: int, person_id: int, on: date) -> RoleHolding | None:

@@ -4,25 +4,25 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.files.preparing import StoredUpload
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people.models import RollEntry
-from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import queries
-from micro_projects.deliberation.discussion.comments import rules as own_rules
+from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
-from micro_projects.deliberation.discussion.photos.actions import attach_photo
-from micro_projects.deliberation.discussion.speaking import (
+from micro_projects.deliberation.discussion.contributions import (
     clean_contribution,
     get_author_id,
     get_on_behalf_of,
 )
+from micro_projects.deliberation.discussion.photos.actions import attach_photo
+from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.deliberation.moderation import review_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 
@@ -42,7 +42,7 @@ def comment(
     A community worker passes a resident's roll `entry` to post on their behalf.
     """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
-    require(stance in own_rules.STANCES, rules.UNKNOWN_CHOICE)
+    require(stance in comment_rules.STANCES, rules.UNKNOWN_CHOICE)
     row = _store_comment(by, proposal, stance, None, words, now, entry)
     attach_photo(by, proposal, "comment", row.id, photo, now)
     if row.author_id != proposal.author_id:
@@ -64,9 +64,9 @@ def reply(
     Raises `Refused` if `parent` is hidden or a reply itself.
     """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
-    require(parent.proposal_id == proposal.id, own_rules.NO_COMMENT)
-    require(parent.parent_id is None, own_rules.ONE_LEVEL)
-    require(not queries.is_hidden(parent.id), own_rules.COMMENT_HIDDEN)
+    require(parent.proposal_id == proposal.id, comment_rules.NO_COMMENT)
+    require(parent.parent_id is None, comment_rules.ONE_LEVEL)
+    require(not queries.is_hidden(parent.id), comment_rules.COMMENT_HIDDEN)
     row = _store_comment(by, proposal, "", parent.id, words, now, entry)
     if row.author_id != parent.author_id:
         notifications.send([parent.author_id], notifications.REPLIED, proposal, now)
@@ -81,19 +81,19 @@ def revise(
     After ten minutes it is marked as a correction, and raises `Refused` unless `correcting` confirms that.
     """
     permit(by, "deliberation.revise", proposal.place_id, proposal.path)
-    require(comment.proposal_id == proposal.id, own_rules.NO_COMMENT)
-    require(by.person_id == comment.author_id, own_rules.NOT_OWN)
+    require(comment.proposal_id == proposal.id, comment_rules.NO_COMMENT)
+    require(by.person_id == comment.author_id, comment_rules.NOT_OWN)
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
-    require(not queries.is_hidden(comment.id), own_rules.COMMENT_HIDDEN)
-    words = clean_contribution(words, own_rules.LONGEST)
+    require(not queries.is_hidden(comment.id), comment_rules.COMMENT_HIDDEN)
+    words = clean_contribution(words, comment_rules.LONGEST)
     newest = queries.newest_text(comment.id)
-    require(words != newest.text, own_rules.SAME_WORDS)
-    require(newest.number < own_rules.MOST_EDITIONS, own_rules.ENOUGH)
-    late = own_rules.is_correction(comment.at, now)
-    require(correcting or not late, own_rules.EDIT_OVER)
+    require(words != newest.text, comment_rules.SAME_WORDS)
+    require(newest.number < comment_rules.MOST_EDITIONS, comment_rules.ENOUGH)
+    late = comment_rules.is_correction(comment.at, now)
+    require(correcting or not late, comment_rules.EDIT_OVER)
     text = _store_text_edition(comment, newest.number + 1, words, late, now)
     act = "deliberation.correct" if late else "deliberation.edit"
-    journal.write_audit_entry(by, act, proposal.ref, now, comment=comment.id, number=text.number)
+    audit_trail.write_audit_entry(by, act, proposal.ref, now, comment=comment.id, number=text.number)
     review_actions.recheck_edited_contribution("comment", comment.id, now)
     return text
 
@@ -111,10 +111,10 @@ def _store_comment(
     reached.
     """
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
-    text = clean_contribution(text, own_rules.LONGEST)
+    text = clean_contribution(text, comment_rules.LONGEST)
     author_id = get_author_id(by, proposal, entry)
-    ruleset = proposals.cycle_of(proposal).pack
-    conduct_actions.enforce_posting_limit(
+    ruleset = proposal_queries.cycle_of(proposal).pack
+    moderation_actions.enforce_posting_limit(
         by, proposal.place_id, proposal.path, now, ruleset, speaker=author_id
     )
     row = Comment(
@@ -128,9 +128,9 @@ def _store_comment(
     db.session.add(row)
     db.session.flush()
     _store_text_edition(row, 1, text, False, now)
-    conduct_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
+    moderation_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
     facts = {"comment": row.id} | ({"reply_to": parent_id} if parent_id is not None else {})
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "deliberation.comment", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), **facts
     )
     return row

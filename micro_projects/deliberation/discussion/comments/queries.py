@@ -8,14 +8,14 @@ from typing import Any
 
 from sqlalchemy import Executable, Select, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import ContributionText, Hidden
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
 from micro_projects.deliberation.discussion.comments.rules import NO_COMMENT
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.rules import ContributionText, Hidden
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
@@ -134,9 +134,11 @@ def _select_first_replies(ids: Sequence[int]) -> Executable:
 def _assemble_threads(
     roots: Sequence[tuple[Comment, str, int]], replies: Sequence[tuple[Comment, str]], viewer: int | None
 ) -> list[DisplayedComment]:
-    """Assemble comments and replies into `DisplayedComment` threads. Hidden text is included only if `viewer` wrote it."""
+    """Assemble comments and replies into `DisplayedComment` threads. Hidden text is included only if `viewer` wrote
+    it.
+    """
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
-    statuses = conduct.load_moderation_status({"comment": ids})
+    statuses = moderation_queries.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {comment_id: [] for comment_id in ids}
     for text in db.session.scalars(*_select_texts(ids)):
         texts[text.comment_id].append(text)
@@ -163,7 +165,7 @@ def _assemble_threads(
 
 def by_token(token: str, proposal_id: int) -> Comment:
     """Return the proposal's comment with this URL token. Raises `Refused` (404) if there is none."""
-    key = conduct.find_contribution(token)
+    key = moderation_queries.find_contribution(token)
     comment = db.session.get(Comment, key.said_id) if key is not None and key.kind == "comment" else None
     comment = require_found(comment, NO_COMMENT)
     return require_found(comment if comment.proposal_id == proposal_id else None, NO_COMMENT)
@@ -185,7 +187,7 @@ def editions(comment_id: int, since: int) -> list[str]:
 
 def is_hidden(comment_id: int) -> bool:
     """Return whether moderation has hidden the comment."""
-    return bool(conduct.hidden("comment", [comment_id]))
+    return bool(moderation_queries.hidden("comment", [comment_id]))
 
 
 def get_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
@@ -227,7 +229,7 @@ def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     Hidden contributions are counted only under ``hidden``. Runs two queries.
     """
     counts: dict[int, dict[str, int]] = {id_: {} for id_ in ids}
-    is_hidden_post = Comment.id.in_(conduct.hidden_ids("comment"))
+    is_hidden_post = Comment.id.in_(moderation_queries.hidden_ids("comment"))
     is_reply = Comment.parent_id.is_not(None)
     query = select(Comment.proposal_id, Comment.stance, is_reply, is_hidden_post, func.count())
     query = query.where(Comment.proposal_id.in_(ids))
@@ -243,7 +245,7 @@ def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
 
 def _count_questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     """Count each proposal's visible, unanswered and hidden questions, by proposal id."""
-    is_hidden_post = Question.id.in_(conduct.hidden_ids("question"))
+    is_hidden_post = Question.id.in_(moderation_queries.hidden_ids("question"))
     query = (
         select(Question.proposal_id, is_hidden_post, func.count(), func.count(Answer.question_id))
         .outerjoin(Answer, Answer.question_id == Question.id)
@@ -274,7 +276,7 @@ def _select_latest_visible(ids: Sequence[int], most: int) -> Select[int, str, st
     inner = (
         select(Comment.id, rank.label("rank"))
         .where(Comment.proposal_id.in_(ids), or_(Comment.stance != "", Comment.stance.is_(None)))
-        .where(Comment.parent_id.is_(None), Comment.id.not_in(conduct.hidden_ids("comment")))
+        .where(Comment.parent_id.is_(None), Comment.id.not_in(moderation_queries.hidden_ids("comment")))
         .subquery()
     )
     return (

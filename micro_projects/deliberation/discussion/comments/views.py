@@ -9,11 +9,11 @@ from typing import Any
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
+from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import actions, queries
-from micro_projects.deliberation.discussion.comments import rules as own_rules
+from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.comments.forms import (
     CommentOrQuestionForm,
     ReplyForm,
@@ -21,19 +21,19 @@ from micro_projects.deliberation.discussion.comments.forms import (
 )
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.comments.queries import DisplayedComment
-from micro_projects.deliberation.discussion.photos import queries as photos
-from micro_projects.deliberation.discussion.questions import actions as asking
+from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
+from micro_projects.deliberation.discussion.questions import actions as question_actions
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.deliberation.discussion.questions import rules as question_rules
 from micro_projects.deliberation.discussion.questions.actions import may_answer
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.word_diff import changes
-from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import page_queries as proposal_page_queries
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.page_queries import ProposalPage
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -68,7 +68,7 @@ def handle_post_form(code: str, form: CommentOrQuestionForm) -> Any:
     """Handle the form on a proposal's discussion page: post it as a question if it names a role to answer,
     otherwise as a comment. Redirects, or redisplays the page with errors.
     """
-    proposal = proposals.by_code(code)
+    proposal = proposal_queries.by_code(code)
 
     def post_contribution(at: datetime) -> None:
         """Post the form as a question if it has an addressee, otherwise as a comment."""
@@ -77,7 +77,7 @@ def handle_post_form(code: str, form: CommentOrQuestionForm) -> Any:
             "photo": form.photo.prepared,
         }
         if form.asks:
-            asking.ask(get_actor(), proposal, form.asks, form.text.data, at, **options)
+            question_actions.ask(get_actor(), proposal, form.asks, form.text.data, at, **options)
         else:
             actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **options)
 
@@ -92,7 +92,7 @@ def handle_post_form(code: str, form: CommentOrQuestionForm) -> Any:
 
 def resident(typed: str | None, place_id: int) -> Any:
     """Return the roll entry of the resident identified by `typed`, for assisted posting; None if it is empty."""
-    return proposals.entry_typed(typed, place_id) if typed else None
+    return proposal_queries.entry_typed(typed, place_id) if typed else None
 
 
 def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> str:
@@ -106,7 +106,7 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
         ""
         if stance_filter == NO_STANCE
         else stance_filter
-        if stance_filter in own_rules.STANCES and stance_filter
+        if stance_filter in comment_rules.STANCES and stance_filter
         else None
     )
     rows = queries.threads(proposal.id, paging.after_id(), paging.SIZE + 1, viewer, stance)
@@ -131,7 +131,10 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
 
 def _build_stance_tabs(code: str, chosen: str) -> list[tuple[str, str, bool]]:
     """Return the stance filter tabs as (label, URL, is selected)."""
-    labels = [("", _("全部")), *((key or NO_STANCE, _(own_rules.STANCES[key])) for key in own_rules.OFFERED)]
+    labels = [
+        ("", _("全部")),
+        *((key or NO_STANCE, _(comment_rules.STANCES[key])) for key in comment_rules.OFFERED),
+    ]
     return [
         (
             label,
@@ -144,7 +147,7 @@ def _build_stance_tabs(code: str, chosen: str) -> list[tuple[str, str, bool]]:
 
 def _load_public_proposal_page(code: str) -> ProposalPage:
     """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
-    proposal_page = proposal_pages.load_proposal_page(code)
+    proposal_page = proposal_page_queries.load_proposal_page(code)
     require(proposal_page.proposal.is_public, proposal_rules.NO_PROPOSAL)
     return proposal_page
 
@@ -160,9 +163,9 @@ def _build_shared_context(
     own_ids = [row.comment.id for row in rows if actor and row.comment.author_id == actor.person_id]
     comment_ids = [post.comment.id for row in rows for post in (row, *row.replies)]
     return {
-        "photos": photos.load_photos(comment_ids, question_ids),
-        "on_card": discussion_hooks.find_comments_on_card(own_ids) if own_ids else set(),
-        "card_line": own_rules.CARD_LINE,
+        "photos": discussion_photo_queries.load_photos(comment_ids, question_ids),
+        "on_card": discussion_hookspecs.find_comments_on_card(own_ids) if own_ids else set(),
+        "card_line": comment_rules.CARD_LINE,
         "sheet": proposal_page,
         "p": proposal,
         "speaking": rules.may_speak(proposal.state),
@@ -171,9 +174,9 @@ def _build_shared_context(
         "worker": actor is not None and is_worker(actor, proposal.path),
         "viewer": actor.person_id if actor else None,
         "at": now(),
-        "stances": own_rules.STANCES,
+        "stances": comment_rules.STANCES,
         "changes": changes,
-        "edited_until": own_rules.edited_until,
+        "edited_until": comment_rules.edited_until,
     }
 
 
@@ -191,7 +194,7 @@ def thread(code: str, token: str) -> Any:
 @allow("deliberation.comment")
 def reply(code: str, token: str) -> Any:
     """Post a reply to a comment."""
-    form, proposal = ReplyForm(), proposals.by_code(code)
+    form, proposal = ReplyForm(), proposal_queries.by_code(code)
 
     def post_reply(at: datetime) -> None:
         """Post the submitted reply to the comment."""
@@ -212,7 +215,7 @@ def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ())
     """Render a top-level comment with one page of its replies and the reply form."""
     actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
-    require(comment.parent_id is None, own_rules.NO_COMMENT)
+    require(comment.parent_id is None, comment_rules.NO_COMMENT)
     viewer = actor.person_id if actor else None
     displayed = queries.thread(comment, paging.after_id(), paging.SIZE + 1, viewer)
     return render_template(
@@ -231,7 +234,7 @@ def revise(code: str, token: str) -> Any:
     """Show the form for editing the current user's own comment."""
     proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
-    require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
+    require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
     form = RevisionForm(formdata=None, data={"text": queries.newest_text(comment.id).text})
     return _render_revision_page(proposal_page, comment, token, form)
 
@@ -242,7 +245,7 @@ def revise_post(code: str, token: str) -> Any:
     """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
     form, proposal_page = RevisionForm(), _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
-    require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
+    require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
 
     def save_revision(at: datetime) -> None:
         """Save the edited text of the comment."""
@@ -274,7 +277,7 @@ def _render_revision_page(
         token=token,
         form=form,
         open=rules.may_comment(proposal_page.proposal.state),
-        correcting=own_rules.is_correction(comment.at, now()),
-        until=own_rules.edited_until(comment.at),
+        correcting=comment_rules.is_correction(comment.at, now()),
+        until=comment_rules.edited_until(comment.at),
         extra=list(extra),
     )

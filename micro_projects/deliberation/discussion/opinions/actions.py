@@ -6,16 +6,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.models import File
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.discussion import notifications, rules
-from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.discussion.opinions import queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
-from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -24,7 +24,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import procedure_actions
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import require_no_vote
+from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -83,12 +83,10 @@ def give_opinion(by: Actor, proposal: Proposal, given: OpinionInput, now: dateti
     require(given.capacity == "officer" or clean_line(given.given_by), opinion_rules.NAME_NEEDED)
     require(given.favourable or clean_paragraphs(given.explanation), rules.EXPLANATION_NEEDED)
     if given.kind == "price":
-        require(
-            opinion_queries.get_current_opinions(proposal).feasible is not False, opinion_rules.NOT_FEASIBLE
-        )
+        require(queries.get_current_opinions(proposal).feasible is not False, opinion_rules.NOT_FEASIBLE)
         _require_items(given.items)
     row = _store_opinion(by, proposal, given, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "deliberation.opinion",
         proposal.ref,
@@ -112,14 +110,14 @@ def commission_quotation(
     """
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
     _require_may_give_opinion(by, proposal, "price")
-    require(opinion_queries.get_current_opinions(proposal).assessed is None, rules.OPINION_THERE)
-    until = opinion_queries.get_deadline(proposal)
+    require(queries.get_current_opinions(proposal).assessed is None, rules.OPINION_THERE)
+    until = queries.get_deadline(proposal)
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
     require(clean_line(who), opinion_rules.NAME_NEEDED)
     _require_items(items)
     opinion_input = OpinionInput("price", explanation=words, capacity="quoted", given_by=who, items=items)
     row = _store_opinion(by, proposal, opinion_input, now)
-    journal.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
+    audit_trail.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
     message_facts = {**_build_message_facts(row, proposal), "who": row.given_by}
     _disclose_opinion(row, proposal, Sentence(QUOTED, message_facts), now)
     _apply_limit(by, proposal, now)
@@ -133,11 +131,11 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     `what` is ``legality``, or ``opinion`` for feasibility and price.
     """
     permit(by, "deliberation.note_overdue", proposal.place_id, proposal.path)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat()
     )
     roles = ("officer", "moderator") if what == "opinion" else ("officer",)
-    recipients = [holder.person_id for holder in people.holders(proposal.path, now, roles)]
+    recipients = [holder.person_id for holder in people_queries.holders(proposal.path, now, roles)]
     msgid = notifications.OPINION_LATE if what == "opinion" else notifications.LEGALITY_LATE
     notifications.send([proposal.author_id, *recipients], msgid, proposal, now)
     disclose_about(
@@ -165,7 +163,7 @@ def _require_may_give_opinion(by: Actor, proposal: Proposal, kind: str) -> None:
 
 def _apply_limit(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Check the cost at which an assessed proposal would go on the ballot against the simplified limit."""
-    if proposal.simplified and (assessed := opinion_queries.get_current_opinions(proposal).assessed):
+    if proposal.simplified and (assessed := queries.get_current_opinions(proposal).assessed):
         procedure_actions.apply_limit(by, proposal, assessed.price or proposal.estimate, now)
 
 
@@ -236,7 +234,7 @@ def _disclose_opinion(row: Opinion, proposal: Proposal, sentence: Sentence, now:
         facts={
             "proposal": proposal.code,
             "version": row.version,
-            **facts(row, opinion_queries.items([row.id])[row.id], opinion_queries.files([row.id])[row.id]),
+            **facts(row, queries.items([row.id])[row.id], queries.files([row.id])[row.id]),
         },
     )
 

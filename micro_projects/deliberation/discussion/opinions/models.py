@@ -6,7 +6,7 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -53,10 +53,12 @@ class Opinion(Base):
     """For a price opinion, the sum of its line items."""
     explanation: Mapped[str] = mapped_column()
     given_by_told: Mapped[str] = column_property(
-        telling.redact_column(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
+        redacted_columns.redact_column(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
     )
     explanation_told: Mapped[str] = column_property(
-        telling.redact_column(explanation, "proposal", proposal_id, "proposal.opinion", "said", at=at)
+        redacted_columns.redact_column(
+            explanation, "proposal", proposal_id, "proposal.opinion", "said", at=at
+        )
     )
 
 

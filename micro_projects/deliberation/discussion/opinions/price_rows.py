@@ -15,7 +15,7 @@ from decimal import Decimal
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Column, Kind, Note, ParsedTable, Table, Workbook, kinds, read
+from micro_projects.tables import Column, Kind, Note, ParsedTable, Table, Workbook, cell_types, read
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import is_foot, is_total
 from micro_projects.tables.rows import Fault, Row
@@ -49,7 +49,7 @@ class Item:
 
 def _parse_short_text(value: Value, _: ColumnFormat) -> str:
     """Parse a cell as one short line of text; raises `CellError` if it is empty or too long."""
-    cell_text = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
+    cell_text = text.clean_line(cell_types.compact(value) if isinstance(value, float) else str(value))
     if not 0 < len(cell_text) <= LONGEST:
         raise CellError(TOO_LONG)
     return cell_text
@@ -57,7 +57,7 @@ def _parse_short_text(value: Value, _: ColumnFormat) -> str:
 
 def _parse_quantity(value: Value, _: ColumnFormat) -> int:
     """Parse a cell as a positive quantity in thousandths; raises `CellError` if it is invalid."""
-    cell_text = kinds.compact(value)
+    cell_text = cell_types.compact(value)
     plain = (
         cell_text.replace(",", "")
         if re.fullmatch(r"[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?", cell_text)
@@ -71,13 +71,13 @@ def _parse_quantity(value: Value, _: ColumnFormat) -> int:
 
 def _parse_unit_price(value: Value, column_format: ColumnFormat) -> Money:
     """Parse a cell as a unit price, ignoring a "/unit" suffix; raises `CellError` if it is invalid."""
-    cell_text = kinds.compact(value)
+    cell_text = cell_types.compact(value)
     try:
-        price = kinds.money(
+        price = cell_types.money(
             re.sub(r"/\D{1,8}$", "", cell_text) if isinstance(value, str) else value, column_format.heading
         )
     except CellError as error:
-        if error.why == kinds.OTHER_UNIT:
+        if error.why == cell_types.OTHER_UNIT:
             raise
         raise CellError(NOT_PRICE, cell_text) from error
     if price is None or not 0 <= price.fen <= 10**9:
@@ -97,7 +97,7 @@ PRICES = Table(
         Column("unit", "单位", Kind(_parse_short_text), "计量单位", required=True),
         Column("quantity", "数量", Kind(_parse_quantity, 0, merges=False), "工程量", required=True),
         Column("unit_price", "单价", Kind(_parse_unit_price, None, merges=False), "综合单价", required=True),
-        Column("amount", "合价", kinds.AMOUNT, "总价 金额 小计 合计"),
+        Column("amount", "合价", cell_types.AMOUNT, "总价 金额 小计 合计"),
     ),
     most=5000,
 )
@@ -156,7 +156,7 @@ def _parse_without_headings(book: Workbook) -> ParsedTable:
                 "unit": _parse_short_text(unit, column_format),
                 "quantity": _parse_quantity(quantity, column_format),
                 "unit_price": _parse_unit_price(price, column_format),
-                "amount": kinds.money(amount[0]) if amount else None,
+                "amount": cell_types.money(amount[0]) if amount else None,
             }
             rows.append(Row(number, values))
         except CellError as error:
@@ -171,7 +171,7 @@ def _parse_without_headings(book: Workbook) -> ParsedTable:
 
 def _extract_price_cells(cells: Sequence[Value]) -> Sequence[Value]:
     """Return name, unit, quantity, unit price and any amount, without a leading row number; else raise `CellError`."""
-    if len(cells) > 4 and re.fullmatch(r"[0-9]{1,3}[.、]?", kinds.compact(cells[0])):
+    if len(cells) > 4 and re.fullmatch(r"[0-9]{1,3}[.、]?", cell_types.compact(cells[0])):
         cells = cells[1:]
     if len(cells) < 4:
         raise CellError(FOUR, count=len(cells))

@@ -11,22 +11,22 @@ from typing import NamedTuple
 from sqlalchemy import Exists, Select, and_, exists, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
-from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
-from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tasks import MOST
 from micro_projects.proposals.due_queries import round_over
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
 from micro_projects.proposals.proposal.page_queries import is_impartial
 
@@ -138,22 +138,22 @@ def get_awaited_since(proposal: Proposal) -> datetime:
     """Return when a proposal's opinions were first awaited: its last state change or current version, whichever is
     later.
     """
-    version = proposals.version(proposal.id, proposal.version)
+    version = proposal_queries.version(proposal.id, proposal.version)
     return max(proposal.state_since, version.made_at)
 
 
 def get_deadline(proposal: Proposal) -> datetime:
     """Return the officer's deadline for opinions on a proposal's current version (P7)."""
-    days = proposals.cycle_of(proposal).pack.opinion_days
-    return places.due_after(get_awaited_since(proposal), days)
+    days = proposal_queries.cycle_of(proposal).pack.opinion_days
+    return place_queries.due_after(get_awaited_since(proposal), days)
 
 
 def blocked(proposal: Proposal) -> str | None:
     """Return why a proposal cannot go on the council's agenda, or None if it can: ``rerun`` (it owes a new version
     after an objection), ``no_opinion`` (professional opinions are missing) or ``price`` (over the cap).
     """
-    cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
-    owed = proposals.rerun_pending(proposal.id)
+    cap = proposal_queries.cycle_of(proposal).pack.cap(proposal.kind)
+    owed = proposal_queries.rerun_pending(proposal.id)
     return rules.blocked(proposal.version, get_current_opinions(proposal).assessed, cap, owed=owed)
 
 
@@ -167,7 +167,7 @@ def held(proposal: Proposal) -> bool:
 @built_once
 def _select_is_held(proposal_id: int) -> Select[bool]:
     """Build the query for whether the public notice of proposal screening (D1) is blocking the proposal."""
-    return select(notices.holding("D1", proposal_id))
+    return select(log_queries.holding("D1", proposal_id))
 
 
 class ReadyProposal(NamedTuple):
@@ -219,7 +219,7 @@ def _select_ready_for_council(
             SubjectRow.place_id == place_id, Cycle.state == "open", ~round_over(Cycle.id, Proposal.simplified)
         )
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
-        .where(~notices.holding("D1", Proposal.id))
+        .where(~log_queries.holding("D1", Proposal.id))
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
     )
     return query.where(Proposal.id == only) if one else query.order_by(Proposal.number, Proposal.id)

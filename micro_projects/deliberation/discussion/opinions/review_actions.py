@@ -5,14 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from micro_projects.deliberation.discussion.opinions import actions
-from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
+from micro_projects.deliberation.discussion.opinions import actions, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.actions import screen
 from micro_projects.web.access import permit
@@ -63,8 +62,8 @@ def assess_screened(
     require(price is None or price.fen > 0, PRICE_NEEDED)
     if price is None or not feasible:
         price = proposal.estimate
-    proposal.simplified = proposals.cycle_of(proposal).pack.is_small(price)
-    if not proposal.simplified or not opinion_rules.gives_all(by, proposal.path):
+    proposal.simplified = proposal_queries.cycle_of(proposal).pack.is_small(price)
+    if not proposal.simplified or not rules.gives_all(by, proposal.path):
         return
     opinions = [OpinionInput("legality"), OpinionInput("feasibility", feasible, reason)]
     if feasible:

@@ -9,19 +9,18 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
-from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
-from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.discussion.opinions import actions, queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.forms import FORMS, QuotationForm
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import page_queries as proposal_page_queries
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -40,10 +39,12 @@ def opinions(code: str) -> Any:
     material.
     """
     actor = get_actor_or_none()
-    proposal_page = proposal_pages.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
+    proposal_page = proposal_page_queries.load_proposal_page(
+        code, judge_id=actor.id if actor and actor.roles else 0
+    )
     proposal = proposal_page.proposal
     require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
-    latest = opinion_queries.newest(proposal.id)
+    latest = queries.newest(proposal.id)
     ids = [recorded.opinion.id for recorded in latest.values()]
     is_complete = {
         kind for kind, recorded in latest.items() if recorded.opinion.version == proposal.version
@@ -54,14 +55,14 @@ def opinions(code: str) -> Any:
         sheet=proposal_page,
         p=proposal,
         shown=latest,
-        items=opinion_queries.items(ids),
-        documents=opinion_queries.files(ids),
+        items=queries.items(ids),
+        documents=queries.files(ids),
         kinds=opinion_rules.KINDS,
         verdicts=opinion_rules.VERDICTS,
         capacities=opinion_rules.CAPACITIES,
         quantity=opinion_rules.quantity,
         whole=is_complete,
-        until=opinion_queries.get_deadline(proposal)
+        until=queries.get_deadline(proposal)
         if proposal.state == "deliberating" and not is_complete
         else None,
         at=now(),
@@ -96,7 +97,7 @@ def opinion(code: str, opinion_kind: str) -> Any:
     """Show the form for one kind of opinion, with the proposal's text."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     return _render_opinion_page(
-        code, opinion_kind, _build_opinion_form(opinion_kind, proposals.by_code(code))
+        code, opinion_kind, _build_opinion_form(opinion_kind, proposal_queries.by_code(code))
     )
 
 
@@ -116,15 +117,13 @@ def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
 def opinion_post(code: str, opinion_kind: str) -> Any:
     """Submit an opinion on a proposal's current version (P7)."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
-    proposal = proposals.by_code(code)
+    proposal = proposal_queries.by_code(code)
     form = _build_opinion_form(opinion_kind, proposal)
 
     def record_opinion(at: datetime) -> None:
         """Record the submitted opinion, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
-        opinion_actions.give_opinion(
-            get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at
-        )
+        actions.give_opinion(get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at)
 
     return handle_form(
         form,
@@ -176,13 +175,13 @@ def quotation(code: str) -> Any:
 @allow("deliberation.quotation")
 def quotation_post(code: str) -> Any:
     """Record a commissioned quotation when the opinions are overdue (P7)."""
-    form, proposal = QuotationForm(), proposals.by_code(code)
+    form, proposal = QuotationForm(), proposal_queries.by_code(code)
 
     def record_quotation(at: datetime) -> None:
         """Record the commissioned quotation, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         quoted_by, items, text = form.who.data, form.items.items, form.text.data or ""
-        opinion_actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
+        actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
 
     return handle_form(
         form,
@@ -202,7 +201,7 @@ def _render_quotation_page(code: str, form: Any, extra: Any = ()) -> str:
 
 def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
     """Render an opinion or quotation form; raises `Refused` without permission or with a conflict of interest."""
-    proposal_page = proposal_pages.load_proposal_page(code)
+    proposal_page = proposal_page_queries.load_proposal_page(code)
     proposal = proposal_page.proposal
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
     require(proposal_page.version is not None, proposal_rules.NO_PROPOSAL)
@@ -216,7 +215,7 @@ def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra
         form=form,
         kind=kind,
         name=opinion_rules.KINDS[kind],
-        until=opinion_queries.get_deadline(proposal),
+        until=queries.get_deadline(proposal),
         at=now(),
         cap=proposal_page.cycle.pack.cap(proposal.kind),
         open=_get_open_kinds(proposal)[kind],

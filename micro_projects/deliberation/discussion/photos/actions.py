@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.files.actions import attach_file
-from micro_projects.community.files.preparing import StoredUpload
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.deliberation.discussion.photos.models import ContributionPhoto
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -8,9 +8,9 @@ from sqlalchemy import ColumnElement, Select, and_, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct.models import Contribution
-from micro_projects.deliberation.conduct.queries import author_if_hidden
 from micro_projects.deliberation.discussion.photos.models import ContributionPhoto
+from micro_projects.deliberation.moderation.models import Contribution
+from micro_projects.deliberation.moderation.queries import author_if_hidden
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 

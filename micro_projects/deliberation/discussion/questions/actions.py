@@ -6,30 +6,30 @@ import secrets
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.files.preparing import StoredUpload
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places import queries as places
-from micro_projects.deliberation.conduct import actions as conduct_actions
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
-from micro_projects.deliberation.discussion.photos.actions import attach_photo
-from micro_projects.deliberation.discussion.questions import queries
-from micro_projects.deliberation.discussion.questions import rules as own_rules
-from micro_projects.deliberation.discussion.questions.models import Answer, Question
-from micro_projects.deliberation.discussion.speaking import (
+from micro_projects.deliberation.discussion.contributions import (
     clean_contribution,
     get_author_id,
     get_on_behalf_of,
 )
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.deliberation.discussion.photos.actions import attach_photo
+from micro_projects.deliberation.discussion.questions import queries
+from micro_projects.deliberation.discussion.questions import rules as question_rules
+from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -66,12 +66,12 @@ def ask(
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, comment_rules.LONGEST)
-    require(to_role in own_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
+    require(to_role in question_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
     author_id = get_author_id(by, proposal, entry)
-    require(to_role != own_rules.AUTHOR or author_id != proposal.author_id, own_rules.OWN_PROPOSAL)
-    ruleset = proposals.cycle_of(proposal).pack
+    require(to_role != question_rules.AUTHOR or author_id != proposal.author_id, question_rules.OWN_PROPOSAL)
+    ruleset = proposal_queries.cycle_of(proposal).pack
     if entry is None:  # questions at the service counter are not rate-limited
-        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, ruleset)
+        moderation_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, ruleset)
     row = Question(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
@@ -79,13 +79,13 @@ def ask(
         to_role=to_role,
         text=words,
         at=now,
-        due_at=places.due_after(now, ruleset.answer_days),
+        due_at=place_queries.due_after(now, ruleset.answer_days),
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.register_contribution("question", row.id, author_id, proposal.place_id, now)
+    moderation_actions.register_contribution("question", row.id, author_id, proposal.place_id, now)
     attach_photo(by, proposal, "question", row.id, photo, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "deliberation.ask", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), to=to_role
     )
     notifications.send_about_question(
@@ -97,14 +97,14 @@ def ask(
 def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: datetime) -> None:
     """Post the single public answer to a question and notify the asker. Accepted even after discussion has ended."""
     permit(by, "deliberation.answer", proposal.place_id, proposal.path)
-    require(may_answer(by, question.to_role, proposal), own_rules.NOT_ASKED)
-    require(not queries.is_answered(question.id), own_rules.ALREADY_ANSWERED)
-    require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)
+    require(may_answer(by, question.to_role, proposal), question_rules.NOT_ASKED)
+    require(not queries.is_answered(question.id), question_rules.ALREADY_ANSWERED)
+    require(not queries.is_hidden(question.id), question_rules.QUESTION_HIDDEN)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
-    answerer_id = proposal.author_id if question.to_role == own_rules.AUTHOR else by.id
+    answerer_id = proposal.author_id if question.to_role == question_rules.AUTHOR else by.id
     db.session.add(Answer(question_id=question.id, by_id=answerer_id, text=words, at=now))
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "deliberation.answer",
         proposal.ref,
@@ -120,7 +120,7 @@ def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
 
     A community worker may answer for the author.
     """
-    if to_role == own_rules.AUTHOR:
+    if to_role == question_rules.AUTHOR:
         return by.person_id == proposal.author_id or is_worker(by, proposal.path)
     return by.holds(frozenset({to_role}), proposal.path)
 
@@ -136,7 +136,7 @@ def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> 
 def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """Publish that a question was not answered in time and notify those responsible; run by the scheduler."""
     permit(by, "deliberation.note_unanswered", proposal.place_id, proposal.path)
-    journal.write_audit_entry(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
+    audit_trail.write_audit_entry(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
     notifications.send_about_question(
         _list_answerers(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now
     )
@@ -159,6 +159,6 @@ def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: date
 
 def _list_answerers(question: Question, proposal: Proposal, now: datetime) -> Sequence[int]:
     """Return the ids of those who must answer: the proposal's author or the holders of the role addressed."""
-    if question.to_role == own_rules.AUTHOR:
+    if question.to_role == question_rules.AUTHOR:
         return [proposal.author_id]
-    return [holder.person_id for holder in people.holders(proposal.path, now, (question.to_role,))]
+    return [holder.person_id for holder in people_queries.holders(proposal.path, now, (question.to_role,))]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.queries import watch_recent_transitions
-from micro_projects.community.journal.waiting import NOW
-from micro_projects.deliberation.conduct.models import ModerationReview
+from micro_projects.community.audit_trail.queries import watch_recent_transitions
+from micro_projects.community.audit_trail.time_placeholders import NOW
 from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions.models import Question
+from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
-from micro_projects.deliberation.conduct.models import ModerationDecision, ModerationReview
+from micro_projects.deliberation.moderation.models import ModerationDecision, ModerationReview
 from micro_projects.extensions import Base
 
 

@@ -11,12 +11,10 @@ from typing import Any
 from sqlalchemy import ColumnElement, Executable, Select, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import ContributionText, Hidden
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.deliberation.discussion.questions.rules import (
     AUTHOR,
@@ -25,6 +23,8 @@ from micro_projects.deliberation.discussion.questions.rules import (
     days_late,
     days_since,
 )
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.rules import ContributionText, Hidden
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require_found
@@ -86,7 +86,9 @@ def of_cycle(
     )
     query = query.where(Question.id > after)
     if unanswered:
-        query = query.where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")))
+        query = query.where(
+            Answer.question_id.is_(None), Question.id.not_in(moderation_queries.hidden_ids("question"))
+        )
     rows = db.session.execute(query.order_by(Question.id).limit(limit))
     return _add_moderation_status([DisplayedQuestion(*row) for row in rows], viewer)
 
@@ -106,7 +108,7 @@ def _select_questions() -> Select[*tuple[Any, ...]]:
 
 def _add_moderation_status(rows: Sequence[DisplayedQuestion], viewer: int | None) -> list[DisplayedQuestion]:
     """Return the questions with their moderation status. A hidden question is readable only by its author."""
-    statuses = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
+    statuses = moderation_queries.load_moderation_status({"question": [row.question.id for row in rows]})
     displayed = []
     for row in rows:
         status = statuses["question", row.question.id]
@@ -146,7 +148,7 @@ def is_answered(question_id: int) -> bool:
 
 def is_hidden(question_id: int) -> bool:
     """Return whether moderation has hidden the question."""
-    return bool(conduct.hidden("question", [question_id]))
+    return bool(moderation_queries.hidden("question", [question_id]))
 
 
 def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
@@ -171,7 +173,11 @@ def _select_owed_by(actor: Actor, most: int) -> Executable:
         .join(Proposal, Proposal.id == Question.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Answer, Answer.question_id == Question.id)
-        .where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")), or_(*owes))
+        .where(
+            Answer.question_id.is_(None),
+            Question.id.not_in(moderation_queries.hidden_ids("question")),
+            or_(*owes),
+        )
         .order_by(Question.answer_by, Question.id)
         .limit(most)
     )
@@ -188,7 +194,7 @@ def _select_unanswered() -> Executable:
     return (
         select(Question.id, Question.at, Question.answer_by)
         .outerjoin(Answer, Answer.question_id == Question.id)
-        .where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")))
+        .where(Answer.question_id.is_(None), Question.id.not_in(moderation_queries.hidden_ids("question")))
         .order_by(Question.answer_by, Question.id)
     )
 

@@ -7,8 +7,8 @@ from typing import Any
 from flask import render_template, request
 from werkzeug.datastructures import MultiDict
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import views as comment_views
 from micro_projects.deliberation.discussion.comments.forms import (
@@ -18,12 +18,11 @@ from micro_projects.deliberation.discussion.comments.forms import (
     QuestionForm,
 )
 from micro_projects.deliberation.discussion.comments.views import address
-from micro_projects.deliberation.discussion.photos import queries as photos
-from micro_projects.deliberation.discussion.questions import actions, queries
-from micro_projects.deliberation.discussion.questions import rules as own_rules
+from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
+from micro_projects.deliberation.discussion.questions import actions, queries, rules
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import page_queries as proposal_pages
+from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -66,17 +65,17 @@ def answer_post(token: str) -> Any:
 def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     """Render the form for answering a question; raises `Refused` if it is hidden or not addressed to the user."""
     question, proposal = queries.question(token)
-    require(actions.may_answer(get_actor(), question.to_role, proposal), own_rules.NOT_ASKED)
-    require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)
+    require(actions.may_answer(get_actor(), question.to_role, proposal), rules.NOT_ASKED)
+    require(not queries.is_hidden(question.id), rules.QUESTION_HIDDEN)
     at = now()
     return render_template(
         "deliberation/discussion/answer.html",
-        sheet=proposal_pages.load_proposal_page(proposal.code),
+        sheet=proposal_page_queries.load_proposal_page(proposal.code),
         p=proposal,
         question=question,
         form=form,
-        days=own_rules.days_since(question.at, at),
-        late=own_rules.days_late(question.answer_by, at),
+        days=rules.days_since(question.at, at),
+        late=rules.days_late(question.answer_by, at),
         answered=queries.is_answered(question.id),
         extra=list(extra),
     )
@@ -86,19 +85,19 @@ def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
 @allow("deliberation.read")
 def questions(place: str, year: Slug) -> Any:
     """Show a cycle's unanswered questions, or all of them with ``?show=all``."""
-    actor, cycle = get_actor_or_none(), cycles.cycle(place, year)
+    actor, cycle = get_actor_or_none(), cycle_queries.cycle(place, year)
     everything = request.args.get("show") == "all"
     viewer = actor.person_id if actor else None
     rows = queries.of_cycle(cycle.id, paging.after_id(), paging.SIZE + 1, viewer, unanswered=not everything)
     return render_template(
         "deliberation/discussion/questions.html",
-        place=places.place(place),
+        place=place_queries.place(place),
         cycle=cycle,
         page=paging.page(rows, lambda row: row.question.id),
         everything=everything,
         viewer=viewer,
-        roles=own_rules.ROLES_ASKED,
-        photos=photos.load_photos([], [row.question.id for row in rows]),
+        roles=rules.ROLES_ASKED,
+        photos=discussion_photo_queries.load_photos([], [row.question.id for row in rows]),
         days=cycle.pack.answer_days,
         at=now(),
     )

@@ -4,25 +4,24 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.models import RollEntry
-from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.conduct import queries as hidden_words
-from micro_projects.deliberation.discussion import rules as deliberation
+from micro_projects.deliberation.discussion import rules as discussion_rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.comments.models import Comment
+from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.deliberation.viewpoints.arguments import bridging
-from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
+from micro_projects.deliberation.viewpoints.arguments import bridging, queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark, ArgumentRank
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
 
 
@@ -34,7 +33,7 @@ def write(
     A community worker passes a resident's roll `entry` to write it on their behalf.
     """
     permit(by, "argument.write", proposal.place_id, proposal.path)
-    require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = _resolve_resident_id(by, proposal, entry)
     return _add_argument(by, proposal, side, clean_line(words), resident_id, None, now)
 
@@ -47,12 +46,12 @@ def quote_comment(
     Allowed for the comment's author or the moderator, who must quote complete sentences on the commenter's side.
     """
     permit(by, "argument.pick", proposal.place_id, proposal.path)
-    require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     is_moderator = by.holds(frozenset({"moderator"}), proposal.path)
     require(is_moderator or comment.author_id == by.person_id, rules.NOT_YOURS)
     require(comment.proposal_id == proposal.id, rules.NO_COMMENT)
-    require(comment.id not in hidden_words.hidden("comment", [comment.id]), rules.HIDDEN)
-    require(not argument_queries.on_card([comment.id]), rules.ON_CARD)
+    require(comment.id not in moderation_queries.hidden("comment", [comment.id]), rules.HIDDEN)
+    require(not queries.on_card([comment.id]), rules.ON_CARD)
     words, comment_text = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
     require(words in comment_text, rules.NOT_IN_COMMENT)
     if comment.author_id != by.person_id:  # it is published under another person's name
@@ -77,14 +76,14 @@ def _add_argument(
     require(argument_text, rules.EMPTY)
     require(len(argument_text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
     pii.require_no_personal_numbers(argument_text)
-    existing = argument_queries.list_authors_and_texts(proposal.id)
+    existing = queries.list_authors_and_texts(proposal.id)
     require(argument_text not in [text for _, text in existing], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:
-        written_count = argument_queries.written_by(proposal.id, author)
+        written_count = queries.written_by(proposal.id, author)
         require(written_count < rules.OWN_ARGUMENTS, rules.ENOUGH_SAID, most=rules.OWN_ARGUMENTS)
     if comment is None:
-        ruleset = proposals.cycle_of(proposal).pack
-        conduct_actions.enforce_posting_limit(
+        ruleset = proposal_queries.cycle_of(proposal).pack
+        moderation_actions.enforce_posting_limit(
             by, proposal.place_id, proposal.path, now, ruleset, speaker=author
         )
     row = Argument(
@@ -99,10 +98,10 @@ def _add_argument(
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.register_contribution("argument", row.id, author, proposal.place_id, now)
+    moderation_actions.register_contribution("argument", row.id, author, proposal.place_id, now)
     act = "argument.pick" if comment else "argument.write"
     on_behalf_of = None if comment or by.person_id == author else author
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, act, proposal.ref, now, on_behalf_of=on_behalf_of, argument=row.number, side=side
     )
     _update_ranking(proposal, row)
@@ -123,18 +122,18 @@ def rate_argument(
     The rating can be changed while the proposal is under discussion.
     """
     permit(by, "argument.mark", proposal.place_id, proposal.path)
-    require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = _resolve_resident_id(by, proposal, entry)
-    row = argument_queries.argument(proposal.id, number)
+    row = queries.argument(proposal.id, number)
     require(row.author_id != resident_id, rules.OWN_ARGUMENT)
-    require(not argument_queries.is_hidden(row), rules.HIDDEN)
+    require(not queries.is_hidden(row), rules.HIDDEN)
     entry_id = entry.id if entry else by.roll_entry(proposal.place_id)
     assert entry_id is not None
     existing_mark = db.session.get(ArgumentMark, (row.id, entry_id))
     if existing_mark is None:
         db.session.add(ArgumentMark(argument_id=row.id, entry_id=entry_id, agrees=agrees))
         on_behalf_of = None if by.person_id == resident_id else resident_id
-        journal.write_audit_entry(by, "argument.mark", proposal.ref, now, on_behalf_of=on_behalf_of)
+        audit_trail.write_audit_entry(by, "argument.mark", proposal.ref, now, on_behalf_of=on_behalf_of)
     else:
         existing_mark.agrees = agrees
     db.session.flush()
@@ -143,9 +142,9 @@ def rate_argument(
 
 def _update_ranking(proposal: Proposal, changed: Argument) -> None:
     """Recompute and store the ranking of a proposal's arguments after `changed` was added or rated."""
-    grouping = argument_queries.groups(proposal.id, proposal.place_id)
-    marks = argument_queries.marks(proposal.id, grouping)
-    total, ranks = argument_queries.total(changed), argument_queries.ranks(proposal.id)
+    grouping = queries.groups(proposal.id, proposal.place_id)
+    marks = queries.marks(proposal.id, grouping)
+    total, ranks = queries.total(changed), queries.ranks(proposal.id)
     if changed.id not in ranks:
         ranks[changed.id] = ArgumentRank(argument_id=changed.id)
         db.session.add(ranks[changed.id])

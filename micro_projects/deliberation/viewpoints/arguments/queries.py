@@ -9,12 +9,12 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, FunctionElement, Select, Text, and_, cast, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
+from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.arguments import bridging
 from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
@@ -37,8 +37,10 @@ class RankedArgument(NamedTuple):
 
 def _build_visible_filter() -> ColumnElement[bool]:
     """Build the SQL condition that neither an argument nor the comment it quotes is hidden."""
-    source = or_(Argument.comment_id.is_(None), Argument.comment_id.not_in(conduct.hidden_ids("comment")))
-    return and_(Argument.id.not_in(conduct.hidden_ids("argument")), source)
+    source = or_(
+        Argument.comment_id.is_(None), Argument.comment_id.not_in(moderation_queries.hidden_ids("comment"))
+    )
+    return and_(Argument.id.not_in(moderation_queries.hidden_ids("argument")), source)
 
 
 def is_hidden(row: Argument) -> bool:
@@ -58,7 +60,9 @@ def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
     them.
     """
     query = select(Argument.proposal_id, Argument.text).where(Argument.proposal_id.in_(ids))
-    query = query.where(Argument.id.in_(conduct.hidden_ids("argument")), Argument.comment_id.is_not(None))
+    query = query.where(
+        Argument.id.in_(moderation_queries.hidden_ids("argument")), Argument.comment_id.is_not(None)
+    )
     texts_by_proposal: dict[int, list[str]] = {}
     for proposal_id, text in db.session.execute(query):
         texts_by_proposal.setdefault(proposal_id, []).append(text)
@@ -91,7 +95,7 @@ def report_tokens(rows: Sequence[RankedArgument]) -> dict[int, str]:
         kind: [source_id for source_kind, source_id in sources.values() if source_kind == kind]
         for kind in ("comment", "argument")
     }
-    statuses = conduct.load_moderation_status(ids_by_kind)
+    statuses = moderation_queries.load_moderation_status(ids_by_kind)
     return {
         argument_id: statuses[source].token for argument_id, source in sources.items() if source in statuses
     }
@@ -224,7 +228,9 @@ def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]
 
 
 def _select_rating_aggregates(proposal_id: int, aggregate: FunctionElement[Any]) -> Select[int, Any, Any]:
-    """Build a query for each argument's id and the aggregate `aggregate` over its agreeing and its disagreeing ratings."""
+    """Build a query for each argument's id and the aggregate `aggregate` over its agreeing and its disagreeing
+    ratings.
+    """
     agreeing, disagreeing = (aggregate.filter(ArgumentMark.agrees.is_(agrees)) for agrees in (True, False))
     return (
         select(Argument.id, agreeing, disagreeing)
@@ -301,7 +307,7 @@ def pickable(
         .join(CommentText, CommentText.comment_id == Comment.id)
         .where(CommentText.number == newest.correlate(Comment).scalar_subquery())
         .where(Comment.proposal_id == proposal_id, Comment.id.not_in(quoted_ids))
-        .where(Comment.id.not_in(conduct.hidden_ids("comment")))
+        .where(Comment.id.not_in(moderation_queries.hidden_ids("comment")))
         .order_by(Comment.id.desc())
         .limit(limit)
     )

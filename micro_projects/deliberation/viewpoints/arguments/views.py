@@ -7,21 +7,20 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.discussion import rules as deliberation
+from micro_projects.deliberation.discussion import rules as discussion_rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.answer_views import resident
-from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
-from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
+from micro_projects.deliberation.viewpoints.arguments import actions, queries
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ArgumentForm, PickForm
-from micro_projects.deliberation.viewpoints.groups.representing import FEWEST
+from micro_projects.deliberation.viewpoints.groups.group_statistics import FEWEST
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import page_queries as proposal_page_queries
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -51,9 +50,9 @@ def write(code: str) -> Any:
 
     def add_argument(at: datetime) -> None:
         """Add the submitted argument for or against the proposal."""
-        proposal = proposals.by_code(code)
+        proposal = proposal_queries.by_code(code)
         entry = resident(form.resident.data, proposal.place_id)
-        argument_actions.write(get_actor(), proposal, form.side.data, form.text.data, at, entry=entry)
+        actions.write(get_actor(), proposal, form.side.data, form.text.data, at, entry=entry)
 
     return handle_form(
         form,
@@ -66,25 +65,21 @@ def write(code: str) -> Any:
 
 def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
-    actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
+    actor, sheet = get_actor_or_none(), proposal_page_queries.load_proposal_page(code)
     proposal = sheet.proposal
     require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
     entry = actor.roll_entry(proposal.place_id) if actor else None
-    rows = argument_queries.ranked([proposal.id], entry)
+    rows = queries.ranked([proposal.id], entry)
     is_moderator = actor is not None and actor.holds(frozenset({"moderator"}), proposal.path)
-    may_speak = deliberation.may_speak(proposal.state)
+    may_speak = discussion_rules.may_speak(proposal.state)
     may_quote = may_speak and actor is not None and (is_moderator or entry is not None)
     author_id = None if is_moderator else actor.id if actor else None
-    comments = (
-        argument_queries.pickable(proposal.id, author_id, paging.SIZE + 1, paging.after())
-        if may_quote
-        else []
-    )
+    comments = queries.pickable(proposal.id, author_id, paging.SIZE + 1, paging.after()) if may_quote else []
     return render_template(
         "deliberation/viewpoints/arguments.html",
         sheet=sheet,
         p=proposal,
-        sides=argument_queries.card(rows),
+        sides=queries.card(rows),
         words=rules.SIDES,
         basis=rows[0].rank.basis if rows else "",
         speaking=may_speak,
@@ -93,7 +88,7 @@ def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> st
         me_id=actor.id if actor else None,
         pickable=paging.page(comments, lambda comment: comment.token),
         turned=may_quote and bool(paging.after()),
-        tokens=argument_queries.report_tokens(rows) if rows and actor else {},
+        tokens=queries.report_tokens(rows) if rows and actor else {},
         fewest=FEWEST,
         form=form,
         extra=list(extra),
@@ -106,11 +101,11 @@ def mark(code: str, number: int) -> Any:
     """Record the user's agreement or disagreement with an argument."""
     Form().validate()
     with begin_write() as at:
-        proposal = proposals.by_code(code)
+        proposal = proposal_queries.by_code(code)
         entry = resident(request.form.get("resident"), proposal.place_id)
         answer = request.form.get("agrees", "")
         require(answer in ("yes", "no"), rules.UNKNOWN_ANSWER)
-        argument_actions.rate_argument(get_actor(), proposal, number, answer == "yes", at, entry=entry)
+        actions.rate_argument(get_actor(), proposal, number, answer == "yes", at, entry=entry)
     return redirect(f"{address(code)}#argument-{number}", 303)
 
 
@@ -129,9 +124,9 @@ def pick(code: str, token: str) -> Any:
 
     def quote_comment(at: datetime) -> None:
         """Create an argument from the comment."""
-        proposal = proposals.by_code(code)
+        proposal = proposal_queries.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
-        argument_actions.quote_comment(get_actor(), proposal, comment, form.side.data, form.text.data, at)
+        actions.quote_comment(get_actor(), proposal, comment, form.side.data, form.text.data, at)
 
     return handle_form(
         form,
@@ -144,12 +139,12 @@ def pick(code: str, token: str) -> Any:
 
 def _render_quote_form(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
     """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
-    sheet, actor = proposal_pages.load_proposal_page(code), get_actor()
+    sheet, actor = proposal_page_queries.load_proposal_page(code), get_actor()
     proposal = sheet.proposal
     comment = comment_queries.by_token(token, proposal.id)
     is_moderator = actor.holds(frozenset({"moderator"}), proposal.path)
     require(is_moderator or comment.author_id == actor.id, rules.NOT_YOURS)
-    require(not conduct.hidden("comment", [comment.id]), rules.HIDDEN)
+    require(not moderation_queries.hidden("comment", [comment.id]), rules.HIDDEN)
     text = comment_queries.newest_text(comment.id).text
     side = comment.stance if comment.stance in rules.SIDES else None
     return render_template(

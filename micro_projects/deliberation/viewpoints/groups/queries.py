@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy import Row, func, select
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
-from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints.models import (
     AnonymisedStance,
     Conversation,
@@ -94,7 +94,8 @@ def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) ->
 def _list_visible_statements(conversation_id: int) -> Sequence[Row[int, int]]:
     """Return (id, number) for each of a conversation's statements that is not hidden, in order."""
     query = select(Statement.id, Statement.number).where(
-        Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
+        Statement.conversation_id == conversation_id,
+        Statement.id.not_in(moderation_queries.hidden_ids("statement")),
     )
     return db.session.execute(query.order_by(Statement.number)).all()
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.deliberation.viewpoints.groups import representing
-from micro_projects.deliberation.viewpoints.groups.representing import Counts
+from micro_projects.deliberation.viewpoints.groups import group_statistics
+from micro_projects.deliberation.viewpoints.groups.group_statistics import Counts
 from micro_projects.kernel import canonical
 
 if TYPE_CHECKING:  # import NumPy only when groups are needed
@@ -41,7 +41,7 @@ def compute_result(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labe
     from micro_projects.deliberation.viewpoints.groups import grouping
 
     groups = grouping.find(matrix)
-    table = representing.counts(matrix, groups.of, len(groups.sizes))
+    table = group_statistics.counts(matrix, groups.of, len(groups.sizes))
     left_out = int((groups.of < 0).sum())
     return Result(tuple(numbers), groups.sizes, left_out, table), groups.of
 
@@ -123,16 +123,16 @@ def prepare_display(result: Result) -> ResultDisplay:
         """Return whether a survey statement has at least five answers in each of the given tallies, enough to show
         without identifying anyone.
         """
-        return all(counts[statement].sum() >= representing.FEWEST for counts in tallies)
+        return all(counts[statement].sum() >= group_statistics.FEWEST for counts in tallies)
 
-    divisiveness = representing.spread(table)
+    divisiveness = group_statistics.spread(table)
     order = sorted(range(len(result.numbers)), key=lambda n: (-divisiveness[n], n)) if divisiveness else []
     return ResultDisplay(
         result.sizes,
         result.left_out,
         [
             build_share(item.statement, item.side, everybody)
-            for item in representing.shared(table)
+            for item in group_statistics.shared(table)
             if has_enough_answers(item.statement, everybody)
         ],
         [
@@ -141,7 +141,7 @@ def prepare_display(result: Result) -> ResultDisplay:
                 for item in lines
                 if has_enough_answers(item.statement, table[group], everybody - table[group])
             ]
-            for group, lines in enumerate(representing.typical(table))
+            for group, lines in enumerate(group_statistics.typical(table))
         ],
         [_build_statement_counts(result, statement) for statement in order],
     )
@@ -155,8 +155,8 @@ def _build_statement_counts(result: Result, statement: int) -> StatementCounts:
     }
     return StatementCounts(
         result.numbers[statement],
-        {answer: representing.mask_small_counts(row) for answer, row in by_answer.items()},
-        {answer: representing.total(row) for answer, row in by_answer.items()},
+        {answer: group_statistics.mask_small_counts(row) for answer, row in by_answer.items()},
+        {answer: group_statistics.total(row) for answer, row in by_answer.items()},
     )
 
 
@@ -164,10 +164,10 @@ def published(result: Result) -> dict[str, canonical.Value]:
     """Return a result's group sizes and counts as log facts, with small counts suppressed; empty lists if too few
     took part.
     """
-    too_few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
+    too_few = rules.missing(result.participants) > 0 or sum(result.sizes) < group_statistics.FEWEST
     rows = [] if too_few else sorted(prepare_display(result).rows, key=lambda row: row.number)
     return {
-        "ungrouped": result.left_out if result.left_out >= representing.FEWEST else None,
+        "ungrouped": result.left_out if result.left_out >= group_statistics.FEWEST else None,
         "sizes": [] if too_few else list(result.sizes),
         "counts": [
             {

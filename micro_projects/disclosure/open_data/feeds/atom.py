@@ -8,8 +8,8 @@ from xml.etree import ElementTree as Xml
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.tables import notice_rows
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 
 NAMESPACE = "http://www.w3.org/2005/Atom"
 MOST = 200

@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 from micro_projects.disclosure.open_data.tables import notice_rows
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-from micro_projects.disclosure.open_data.tables.writing import local_day
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.value_formats import local_day
 
 OCTETS = 75
 """The maximum line length in bytes, excluding the line break."""

@@ -12,7 +12,7 @@ from flask import Response, current_app, url_for
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.disclosure.open_data.refusals import NO_FILE
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.converters import parse_integer

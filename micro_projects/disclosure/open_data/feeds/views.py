@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.open_data import answering, kept
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.open_data import cache, responses
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.web.access import allow
 
@@ -47,11 +47,11 @@ def forum_calendar(code: str) -> Any:
 
 def _serve_meeting_calendar(code: str) -> Any:
     """Return the iCalendar response for the session or forum with this code."""
-    file = kept.meeting(places.place("-".join(code.split("-")[:-2])), code)
-    return answering.file_response(file.body, file.sha256, file.at, f"{code}.ics")
+    file = cache.meeting(place_queries.place("-".join(code.split("-")[:-2])), code)
+    return responses.file_response(file.body, file.sha256, file.at, f"{code}.ics")
 
 
 def _serve_feed(place: str, name: str) -> Any:
     """Return the response for an area's feed or calendar file `name`."""
-    file = kept.feed(places.place(place), name)
-    return answering.file_response(file.body, file.sha256, file.at, name)
+    file = cache.feed(place_queries.place(place), name)
+    return responses.file_response(file.body, file.sha256, file.at, name)

@@ -6,11 +6,11 @@ from collections.abc import Callable
 from itertools import takewhile
 from typing import Any
 
-from micro_projects.disclosure.open_data.ocds import parts
-from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
-from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-from micro_projects.disclosure.open_data.tables.life_parts import Contract, voids_acceptance
-from micro_projects.disclosure.open_data.tables.writing import amount, instant, last_second, midnight
+from micro_projects.disclosure.open_data.ocds import building_blocks
+from micro_projects.disclosure.open_data.tables.history_records import Contract, voids_acceptance
+from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
+from micro_projects.disclosure.open_data.tables.value_formats import amount, instant, last_second, midnight
 
 Json = dict[str, Any]
 Maker = Callable[[DatasetScope, ProjectHistory, Disclosure], Json | None]
@@ -30,7 +30,7 @@ def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry:
         "period": {"startDate": midnight(facts["starts_on"]), "endDate": last_second(facts["ends_on"])},
         "value": amount(facts["amount"]),
         "dateSigned": midnight(facts["signed_on"]),
-        "documents": [parts.document(scope, entry, "contractSummary", facts["number"])],
+        "documents": [building_blocks.document(scope, entry, "contractSummary", facts["number"])],
         "implementation": {
             "milestones": [
                 {
@@ -45,21 +45,21 @@ def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry:
             ]
         },
     }
-    award: Json = {"id": parts.award_id(history, signed_contract.award), "status": "active"}
-    party = parts.contractor_party(signed_contract.firm, "tenderer", "supplier", "payee")
+    award: Json = {"id": building_blocks.award_id(history, signed_contract.award), "status": "active"}
+    party = building_blocks.contractor_party(signed_contract.firm, "tenderer", "supplier", "payee")
     release: Json = {
         "tag": ["contract"],
         "contracts": [contract],
-        "parties": [parts.office_party(scope), party],
+        "parties": [building_blocks.office_party(scope), party],
     }
     if "method" in facts:  # a small purchase has no earlier tender or award release
         party["roles"].remove("tenderer")
         award |= {
             "value": amount(facts["amount"]),
-            "suppliers": [parts.contractor_reference(signed_contract.firm)],
+            "suppliers": [building_blocks.contractor_reference(signed_contract.firm)],
         }
         release["tender"] = {
-            "id": parts.tender_id(history),
+            "id": building_blocks.tender_id(history),
             "status": "complete",
             "procurementMethod": "direct",
         }
@@ -69,8 +69,8 @@ def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry:
 def _build_contract_reference(history: ProjectHistory, contract: Contract) -> Json:
     """Return the OCDS contract and award ids that identify a contract in a release."""
     return {
-        "id": parts.contract_id(history, contract),
-        "awardID": parts.award_id(history, contract.award),
+        "id": building_blocks.contract_id(history, contract),
+        "awardID": building_blocks.award_id(history, contract.award),
     }
 
 
@@ -83,12 +83,16 @@ def _build_transaction_release(
     latest = history.transactions[-1] if history.transactions else None
     if latest is None or latest.seen is not entry or latest.contract is None:
         return None
-    transaction = parts.transaction(scope, latest) | {"uri": parts.page(scope, entry)}
+    transaction = building_blocks.transaction(scope, latest) | {"uri": building_blocks.page(scope, entry)}
     contract = _build_contract_reference(history, latest.contract) | {
         "implementation": {"transactions": [transaction]}
     }
-    payee = parts.contractor_party(latest.firm, "payee")
-    return {"tag": ["implementation"], "contracts": [contract], "parties": [parts.office_party(scope), payee]}
+    payee = building_blocks.contractor_party(latest.firm, "payee")
+    return {
+        "tag": ["implementation"],
+        "contracts": [contract],
+        "parties": [building_blocks.office_party(scope), payee],
+    }
 
 
 def _build_milestone_met_release(
@@ -133,10 +137,10 @@ def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Js
     if contract is None or change is None or change.seen is not told:
         return None
     amendment_fields = {
-        "id": f"{parts.contract_id(life, contract)}-{change.id}",
+        "id": f"{building_blocks.contract_id(life, contract)}-{change.id}",
         "date": instant(told.at),
         "description": told.text,
-        "releaseID": parts.release_id(told),
+        "releaseID": building_blocks.release_id(told),
     }
     amended = _build_contract_reference(life, contract) | {
         "value": amount(contract.fen),
@@ -160,7 +164,9 @@ def _build_acceptance_release(scope: DatasetScope, history: ProjectHistory, entr
     """Return the OCDS release that adds a completion certificate, or None if there is no contract."""
     if history.contract is None:
         return None
-    certificate = parts.document(scope, entry, "completionCertificate", entry.facts.get("notice", ""))
+    certificate = building_blocks.document(
+        scope, entry, "completionCertificate", entry.facts.get("notice", "")
+    )
     return _build_progress_release(history, history.contract, {"documents": [certificate]})
 
 
@@ -202,7 +208,9 @@ def ended(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Json |
         ]
         contract["implementation"] = {"milestones": missed}
     if told.kind == "notice.E4":
-        contract["documents"] = [parts.document(where, told, "finalAudit", told.facts.get("notice", ""))]
+        contract["documents"] = [
+            building_blocks.document(where, told, "finalAudit", told.facts.get("notice", ""))
+        ]
     return {"tag": ["contractTermination"], "contracts": [contract]}
 
 

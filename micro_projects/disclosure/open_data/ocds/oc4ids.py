@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from micro_projects.disclosure.open_data.licence import LICENCE
-from micro_projects.disclosure.open_data.ocds import parts
-from micro_projects.disclosure.open_data.ocds import releases as ocds_releases
+from micro_projects.disclosure.open_data.ocds import building_blocks
+from micro_projects.disclosure.open_data.ocds import releases as ocd_releases
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-from micro_projects.disclosure.open_data.tables.life_parts import Contract, Milestone
+from micro_projects.disclosure.open_data.tables.history_records import Contract, Milestone
+from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.tables import as_json
-from micro_projects.disclosure.open_data.tables.writing import amount, instant, last_second, midnight
+from micro_projects.disclosure.open_data.tables.value_formats import amount, instant, last_second, midnight
 
 Json = dict[str, Any]
 STATUS = {
@@ -63,17 +63,17 @@ def _build_project(data: Dataset, history: ProjectHistory) -> Json:
     assert history.approved is not None
     budget: Json = {"approvalDate": instant(history.approved.at)}
     if history.approved_fen is not None:
-        total_fen, lines, _ = parts.budget(scope, history, "sourceParty")
+        total_fen, lines, _ = building_blocks.budget(scope, history, "sourceParty")
         budget["amount"] = amount(total_fen)
         if lines:
             budget["budgetBreakdowns"] = [{"id": "sources", "budgetBreakdown": lines}]
     return _drop_empty_values(
         {
-            "id": parts.project_id(history.code),
+            "id": building_blocks.project_id(history.code),
             "identifiers": [{"id": history.code, "scheme": scope.base}],
             "updated": instant(history.seen[-1].at),
             "language": "zh",
-            "publicAuthority": parts.office(scope),
+            "publicAuthority": building_blocks.office(scope),
             "title": history.title,
             "description": text.get("wish"),
             "purpose": text.get("problem"),
@@ -85,7 +85,7 @@ def _build_project(data: Dataset, history: ProjectHistory) -> Json:
             "parties": _build_parties(data, history),
             "completion": _build_completion(data, history),
             "documents": [
-                parts.document(scope, entry, kind, entry.facts.get("notice", ""))
+                building_blocks.document(scope, entry, kind, entry.facts.get("notice", ""))
                 for entry, kind in (
                     (history.acceptance, "completionCertificate"),
                     (history.settlement, "finalAudit"),
@@ -112,9 +112,9 @@ def _build_implementation_period(history: ProjectHistory) -> Json | None:
 
 def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     """Return a project's OC4IDS parties: the sub-district office, contractors and funders."""
-    _, _, funders = parts.budget(data.where, history, "sourceParty")
+    _, _, funders = building_blocks.budget(data.where, history, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
-    office = parts.office_party(data.where) | {"roles": roles}
+    office = building_blocks.office_party(data.where) | {"roles": roles}
     contractors = {contract.firm["credit_code"]: contract.firm for contract in history.contracts}
     if history.award is not None:
         contractors[history.award.firm["credit_code"]] = history.award.firm
@@ -125,8 +125,11 @@ def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     ]
     return [
         office,
-        *(parts.contractor_party(contractor, "supplier", "payee") for contractor in contractors.values()),
-        *(parts.contractor_party(contractor, "payee") for contractor in repairers),
+        *(
+            building_blocks.contractor_party(contractor, "supplier", "payee")
+            for contractor in contractors.values()
+        ),
+        *(building_blocks.contractor_party(contractor, "payee") for contractor in repairers),
         *funders[1:],
     ]
 
@@ -158,10 +161,10 @@ def _compute_final_value(
 
 def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
     """Return a project's OC4IDS contracting process, with links to its OCDS releases."""
-    releases = ocds_releases.of_project(data, history.code)
+    releases = ocd_releases.of_project(data, history.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
-        "id": parts.ocid(history.code),
+        "id": building_blocks.ocid(history.code),
         "summary": _build_process_summary(data, history),
         "releases": [
             {
@@ -179,13 +182,13 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
     contract, nature = history.contract, NATURE.get(history.kind)
     summary = {
-        "ocid": parts.ocid(history.code),
+        "ocid": building_blocks.ocid(history.code),
         "externalReference": contract.seen.facts["number"] if contract else None,
         "nature": [nature] if nature else None,
         "title": history.title,
         "status": _get_contracting_status(history),
         "tender": _build_tender(data, history),
-        "suppliers": [parts.contractor_reference(contract.firm)] if contract else None,
+        "suppliers": [building_blocks.contractor_reference(contract.firm)] if contract else None,
     }
     if contract is not None:
         facts = contract.seen.facts
@@ -197,7 +200,7 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
             },
             "modifications": _build_modifications(contract),
             "transactions": [
-                parts.transaction(data.where, transaction)
+                building_blocks.transaction(data.where, transaction)
                 for transaction in history.transactions
                 if transaction.contract
             ],
@@ -229,12 +232,12 @@ def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
     if invitation.opened is not None:
         tender["numberOfTenderers"] = len(invitation.quotations)
         tender["tenderers"] = [
-            parts.contractor_reference(
+            building_blocks.contractor_reference(
                 {"credit_code": quotation["contractor"], "name": quotation.get("name", "")}
             )
             for quotation in invitation.quotations
         ]
-    tender["procuringEntity"] = parts.office(data.where)
+    tender["procuringEntity"] = building_blocks.office(data.where)
     return _drop_empty_values(tender)
 
 
@@ -251,7 +254,7 @@ def _build_modifications(contract: Contract) -> list[Json]:
             "description": change.seen.text,
             "rationale": change.why,
             "type": next((kind for kind, changed in kinds if changed), None),
-            "releaseID": parts.release_id(change.seen),
+            "releaseID": building_blocks.release_id(change.seen),
             "oldContractValue": amount(old_value),
             "newContractValue": amount(value),
             "oldContractPeriod": {"endDate": last_second(old_end.isoformat())},

@@ -6,11 +6,11 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.disclosure.open_data.licence import LICENCE
-from micro_projects.disclosure.open_data.ocds import merge as ocds_merge
-from micro_projects.disclosure.open_data.ocds import releases as ocds_releases
+from micro_projects.disclosure.open_data.ocds import merge
+from micro_projects.disclosure.open_data.ocds import releases as ocd_releases
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.tables import as_json
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 
 BIDS = (
     "https://raw.githubusercontent.com/open-contracting-extensions/ocds_bid_extension/v1.1.5/extension.json"
@@ -46,7 +46,7 @@ def releases(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS release package as JSON, or None if there are no releases (empty packages are invalid)."""
     all_releases = [
         release
-        for _ocid, process_releases in ocds_releases.iter_by_project(data)
+        for _ocid, process_releases in ocd_releases.iter_by_project(data)
         for release in process_releases
     ]
     if not all_releases:
@@ -57,8 +57,8 @@ def releases(data: Dataset) -> bytes | None:
 def records(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS record package as JSON, one record per project, or None if there are no releases."""
     all_records = [
-        {"ocid": ocid, "releases": process_releases, "compiledRelease": ocds_merge.compiled(process_releases)}
-        for ocid, process_releases in ocds_releases.iter_by_project(data)
+        {"ocid": ocid, "releases": process_releases, "compiledRelease": merge.compiled(process_releases)}
+        for ocid, process_releases in ocd_releases.iter_by_project(data)
     ]
     if not all_records:
         return None

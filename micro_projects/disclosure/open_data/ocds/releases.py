@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from micro_projects.disclosure.open_data.ocds import contract_releases as ocds_contract_releases
-from micro_projects.disclosure.open_data.ocds import parts
+from micro_projects.disclosure.open_data.ocds import building_blocks, contract_releases
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
-from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-from micro_projects.disclosure.open_data.tables.writing import amount, instant
+from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
+from micro_projects.disclosure.open_data.tables.value_formats import amount, instant
 
-Maker = ocds_contract_releases.Maker
+Maker = contract_releases.Maker
 Json = dict[str, Any]
 
 
@@ -48,32 +47,32 @@ def _carry_over_party_roles(parties: list[Json], earlier_roles: dict[str, list[s
 def _build_common_fields(scope: DatasetScope, entry: Disclosure) -> Json:
     """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `entry`."""
     return {
-        "ocid": parts.ocid(entry.about),
-        "id": parts.release_id(entry),
+        "ocid": building_blocks.ocid(entry.about),
+        "id": building_blocks.release_id(entry),
         "date": instant(entry.at),
         "tag": [],
         "initiationType": "tender",
         "language": "zh",
-        "buyer": parts.office(scope),
-        "parties": [parts.office_party(scope)],
+        "buyer": building_blocks.office(scope),
+        "parties": [building_blocks.office_party(scope)],
     }
 
 
 def _list_parties(scope: DatasetScope, *other_parties: Json) -> list[Json]:
     """Return an OCDS release's list of parties: the sub-district office followed by `firms`."""
-    return [parts.office_party(scope), *other_parties]
+    return [building_blocks.office_party(scope), *other_parties]
 
 
 def _build_planning_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release stating a project's budget, or None if the amount is unknown."""
     if history.approved_fen is None:
         return None
-    total_fen, lines, funders = parts.budget(scope, history, "funder")
+    total_fen, lines, funders = building_blocks.budget(scope, history, "funder")
     budget = {
         "id": f"{scope.place}-{scope.year}",
         "amount": amount(total_fen),
         "project": history.title,
-        "projectID": parts.project_id(history.code),
+        "projectID": building_blocks.project_id(history.code),
         "uri": f"{scope.base}/projects/{history.code}",
     }
     return {
@@ -89,11 +88,11 @@ def _build_import_release(scope: DatasetScope, history: ProjectHistory, entry: D
     if release is None:
         return None
     release["planning"]["rationale"] = entry.text
-    contract_release = ocds_contract_releases.MAKERS["money.contract"](scope, history, entry)
+    contract_release = contract_releases.MAKERS["money.contract"](scope, history, entry)
     if contract_release is None:
         return release | {"tag": ["planning"]}
     # OCDS requires every contract to refer to an award.
-    award = {"id": parts.award_id(history, 0), "status": "active", "description": entry.text}
+    award = {"id": building_blocks.award_id(history, 0), "status": "active", "description": entry.text}
     return release | contract_release | {"tag": ["planning", "award", "contract"], "awards": [award]}
 
 
@@ -104,20 +103,20 @@ def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: D
         return None
     single = facts.get("method") == "single"
     tender = {
-        "id": parts.tender_id(history),
+        "id": building_blocks.tender_id(history),
         "title": history.title,
         "description": facts.get("text", ""),
         "status": "active",
-        "procuringEntity": parts.office(scope),
+        "procuringEntity": building_blocks.office(scope),
         "procurementMethod": "direct" if single else "open",
         "procurementMethodDetails": "单一报价" if single else "公开邀请报价",  # zh only
-        "mainProcurementCategory": parts.CATEGORIES.get(history.kind),
+        "mainProcurementCategory": building_blocks.CATEGORIES.get(history.kind),
         "value": amount(history.public_fen + history.contributed_fen)
         if history.approved_fen is not None
         else None,
         "tenderPeriod": {"startDate": instant(entry.at), "endDate": instant(facts["opens_at"])},
         "documents": [
-            parts.document(
+            building_blocks.document(
                 scope, entry, "tenderNotice", _format_invitation_title(history.code, invitation.number)
             )
         ],
@@ -139,16 +138,16 @@ def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Dis
     bidders = [_get_bidder(quotation) for quotation in quotations]
     bids = [
         {
-            "id": f"{parts.tender_id(history)}{history.invitations[-1].number}-{quotation['contractor']}",
+            "id": f"{building_blocks.tender_id(history)}{history.invitations[-1].number}-{quotation['contractor']}",
             "status": "valid",
             "date": instant(entry.at),
-            "tenderers": [parts.contractor_reference(_get_bidder(quotation))],
+            "tenderers": [building_blocks.contractor_reference(_get_bidder(quotation))],
             "value": amount(quotation["fen"]),
         }
         for quotation in quotations
     ]
     tender = {
-        "id": parts.tender_id(history),
+        "id": building_blocks.tender_id(history),
         "status": "complete" if quotations else "unsuccessful",
         # every invitation amends the same tender, so tenderers accumulate
         "numberOfTenderers": len(
@@ -158,13 +157,15 @@ def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Dis
                 for quotation in invitation.quotations
             }
         ),
-        "tenderers": [parts.contractor_reference(bidder) for bidder in bidders],
+        "tenderers": [building_blocks.contractor_reference(bidder) for bidder in bidders],
     }
     return {
         "tag": ["tenderUpdate"],
         "tender": tender,
         "bids": {"details": bids},
-        "parties": _list_parties(scope, *(parts.contractor_party(bidder, "tenderer") for bidder in bidders)),
+        "parties": _list_parties(
+            scope, *(building_blocks.contractor_party(bidder, "tenderer") for bidder in bidders)
+        ),
     }
 
 
@@ -175,7 +176,10 @@ def _get_bidder(quotation: Json) -> dict[str, str]:
 
 def _build_tender_cancellation(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json:
     """Return the OCDS release that cancels a project's tender. A new invitation to quote reactivates it."""
-    return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(history), "status": "cancelled"}}
+    return {
+        "tag": ["tenderCancellation"],
+        "tender": {"id": building_blocks.tender_id(history), "status": "cancelled"},
+    }
 
 
 def _build_variation_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
@@ -184,7 +188,7 @@ def _build_variation_release(scope: DatasetScope, history: ProjectHistory, entry
     It amends a running contract. Without one, extra money amends the budget and a scope change cancels the tender.
     """
     if history.running is not None:
-        return ocds_contract_releases.amendment(scope, history, entry)
+        return contract_releases.amendment(scope, history, entry)
     release = _build_planning_release(scope, history, entry) if entry.facts.get("fen") else None
     cancellation = (
         _build_tender_cancellation(scope, history, entry)
@@ -207,21 +211,23 @@ def _build_award_release(scope: DatasetScope, history: ProjectHistory, entry: Di
     if current_award is None or current_award.seen is not entry:
         return None
     award = {
-        "id": parts.award_id(history, current_award.number),
+        "id": building_blocks.award_id(history, current_award.number),
         "title": history.title,
         "description": entry.facts.get("reason", ""),
         "status": "pending",
         "date": instant(entry.at),
         "value": amount(current_award.fen),
-        "suppliers": [parts.contractor_reference(current_award.firm)],
-        "documents": [parts.document(scope, entry, "awardNotice", entry.facts["notice"])],
+        "suppliers": [building_blocks.contractor_reference(current_award.firm)],
+        "documents": [building_blocks.document(scope, entry, "awardNotice", entry.facts["notice"])],
     }
     is_first = sum(earlier.kind == "notice.E1" for earlier in history.seen) == 1
     is_new = not current_award.corrected if history.exact else is_first or current_award.number > 1
     return {
         "tag": ["award" if is_new else "awardUpdate"],
         "awards": [_drop_empty_values(award)],
-        "parties": _list_parties(scope, parts.contractor_party(current_award.firm, "tenderer", "supplier")),
+        "parties": _list_parties(
+            scope, building_blocks.contractor_party(current_award.firm, "tenderer", "supplier")
+        ),
     }
 
 
@@ -233,7 +239,7 @@ def _build_award_activation(scope: DatasetScope, history: ProjectHistory, entry:
         return None
     return {
         "tag": ["awardUpdate"],
-        "awards": [{"id": parts.award_id(history, award.number), "status": "active"}],
+        "awards": [{"id": building_blocks.award_id(history, award.number), "status": "active"}],
     }
 
 
@@ -242,7 +248,7 @@ def _build_award_cancellation(scope: DatasetScope, history: ProjectHistory, entr
     cancelled = next((candidate for candidate in history.awards if candidate.cancelled is entry), None)
     if cancelled is None:
         return None
-    award = {"id": parts.award_id(history, cancelled.number), "status": "cancelled"}
+    award = {"id": building_blocks.award_id(history, cancelled.number), "status": "cancelled"}
     release = {"tag": ["awardCancellation"], "awards": [award]}
     return _combine_releases(
         release,
@@ -258,7 +264,7 @@ def _build_termination_release(
     """Return the OCDS release for a project's termination: it ends the running contract, or else cancels the award
     and tender.
     """
-    ended = ocds_contract_releases.ended(scope, history, entry)
+    ended = contract_releases.ended(scope, history, entry)
     return ended or _combine_releases(
         _build_award_cancellation(scope, history, entry), _build_tender_cancellation(scope, history, entry)
     )
@@ -270,11 +276,11 @@ def _build_reversal_release(scope: DatasetScope, history: ProjectHistory, entry:
     """
     if any(posting["from"] == "committed" for posting in entry.facts.get("postings", ())):
         return _build_planning_release(scope, history, entry)
-    return ocds_contract_releases.MAKERS["money.reclaim"](scope, history, entry)
+    return contract_releases.MAKERS["money.reclaim"](scope, history, entry)
 
 
 MAKERS: dict[str, Maker] = {
-    **ocds_contract_releases.MAKERS,
+    **contract_releases.MAKERS,
     "money.commit": _build_planning_release,
     "money.opening": _build_import_release,
     "money.contribute": _build_planning_release,
@@ -296,7 +302,7 @@ def iter_by_project(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
     """Yield (ocid, releases) for each project in the dataset that has OCDS releases."""
     for code in data.lives:
         if data.is_mine(code) and (releases := of_project(data, code)):
-            yield parts.ocid(code), releases
+            yield building_blocks.ocid(code), releases
 
 
 def _format_invitation_title(code: str, number: int) -> str:

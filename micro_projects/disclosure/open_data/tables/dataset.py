@@ -8,9 +8,9 @@ from datetime import UTC, date, datetime
 from functools import cached_property
 from typing import Any
 
-from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
-from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-from micro_projects.disclosure.open_data.tables.writing import local_day
+from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
+from micro_projects.disclosure.open_data.tables.value_formats import local_day
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ import csv
 import io
 
 from micro_projects.disclosure.open_data.licence import LICENCE
-from micro_projects.disclosure.open_data.tables.cells import harmless
+from micro_projects.disclosure.open_data.tables.csv_escaping import harmless
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.disclosure.open_data.tables.tables import BOM, as_json
 

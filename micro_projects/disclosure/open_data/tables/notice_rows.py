@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from micro_projects.disclosure.log.kinds import KINDS
+from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 
 Row = dict[str, Any]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-from micro_projects.disclosure.open_data.tables.life_parts import Contract, Payment, Transaction
+from micro_projects.disclosure.open_data.tables.history_records import Contract, Payment, Transaction
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 
 REPLACED = "换下的承接单位"  # zh only
 """The term for a replaced contractor in `money.reclaim` summaries.

@@ -8,9 +8,9 @@ from datetime import date
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-from micro_projects.disclosure.open_data.tables.life_parts import Contract, Milestone
-from micro_projects.disclosure.open_data.tables.writing import instant, local_day, yuan
+from micro_projects.disclosure.open_data.tables.history_records import Contract, Milestone
+from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
+from micro_projects.disclosure.open_data.tables.value_formats import instant, local_day, yuan
 
 Row = dict[str, Any]
 

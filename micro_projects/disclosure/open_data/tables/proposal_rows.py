@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-from micro_projects.disclosure.open_data.tables.writing import instant, yuan
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
 
 Row = dict[str, Any]
 
@@ -110,8 +110,8 @@ def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _keep_earlier_screening(updates: Row, current_row: Row) -> Row:
-    """Return the updates `updates` for a proposal's open data row, keeping `screened_in` if the row `current_row` has it and
-    a supplementary notice only reports a later stage.
+    """Return the updates `updates` for a proposal's open data row, keeping `screened_in` if the row `current_row`
+    has it and a supplementary notice only reports a later stage.
     """
     stays_screened_in = (
         current_row.get("screening") == "screened_in" and updates["screening"] != "screened_out"

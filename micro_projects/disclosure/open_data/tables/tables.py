@@ -9,11 +9,16 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from micro_projects.disclosure.open_data.licence import LICENCE
-from micro_projects.disclosure.open_data.tables import notice_rows, project_rows, proposal_rows, public_rows
-from micro_projects.disclosure.open_data.tables.cells import harmless
+from micro_projects.disclosure.open_data.tables import (
+    governance_rows,
+    notice_rows,
+    project_rows,
+    proposal_rows,
+)
+from micro_projects.disclosure.open_data.tables.csv_escaping import harmless
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES, Column, Table
-from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.disclosure.open_data.tables.value_formats import instant
 
 Row = dict[str, Any]
 ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
@@ -28,13 +33,13 @@ ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
     "evaluations": project_rows.evaluations,
     "notices": notice_rows.notices,
     "objections": notice_rows.objections,
-    "sessions": public_rows.sessions,
-    "decisions": public_rows.decisions,
-    "rounds": public_rows.rounds,
-    "results": public_rows.results,
-    "overdue": public_rows.overdue,
-    "findings": public_rows.findings,
-    "disclosures": public_rows.disclosures,
+    "sessions": governance_rows.sessions,
+    "decisions": governance_rows.decisions,
+    "rounds": governance_rows.rounds,
+    "results": governance_rows.results,
+    "overdue": governance_rows.overdue,
+    "findings": governance_rows.findings,
+    "disclosures": governance_rows.disclosures,
 }
 assert list(ROWS) == list(TABLES), "the same tables as in dictionary.toml, in the same order"
 BOM = "\ufeff"

@@ -8,20 +8,20 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import actions as accounts
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import notifications, queries, refusals, rules
-from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.seals import AccountDetails
+from micro_projects.execution.bank.accounts import encryption
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
 from micro_projects.execution.funds.pledges.models import Pledge
-from micro_projects.execution.procurement.tie_queries import require_untied
+from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -109,7 +109,7 @@ def _store_payee_account(
     number, bank_code = rules.digits(details.number), rules.digits(details.bank_code)
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
-    wrapped = require_found(people.key_of(by.id), refusals.NO_FIRM)
+    wrapped = require_found(people_queries.key_of(by.id), refusals.NO_FIRM)
     pending, identical = live_accounts.get("entered"), _find_identical_account(live_accounts, holder, details)
     require(identical is None or (pending is not None and identical is not pending), refusals.SAME_ACCOUNT)
     if pending is not None:
@@ -120,9 +120,9 @@ def _store_payee_account(
         **owner,
         person_id=by.id,
         holder=holder,
-        sealed=seals.seal(wrapped, seals.PAYEE, details),
-        number_index=seals.number_index(number),
-        tail=seals.tail(number),
+        sealed=encryption.seal(wrapped, encryption.PAYEE, details),
+        number_index=encryption.number_index(number),
+        tail=encryption.tail(number),
         entered_at=now,
         checked_by=None,
         checked_at=None,
@@ -131,21 +131,21 @@ def _store_payee_account(
     )
     db.session.add(account)
     db.session.flush()
-    journal.write_audit_entry(by, "bank.enter_account", None, now, account=account.id, **owner)
+    audit_trail.write_audit_entry(by, "bank.enter_account", None, now, account=account.id, **owner)
     return account, True
 
 
 def _find_identical_account(
     live_accounts: dict[str, PayeeAccount], holder: str, details: AccountDetails
 ) -> PayeeAccount | None:
-    """Return the bank account in `live_accounts` (a payee's accounts by state) with the same holder and decrypted details,
-    or None.
+    """Return the bank account in `live_accounts` (a payee's accounts by state) with the same holder and decrypted
+    details, or None.
     """
     for account in live_accounts.values():
-        wrapped = people.key_of(account.person_id)
+        wrapped = people_queries.key_of(account.person_id)
         if wrapped is None or account.holder != holder:
             continue
-        if seals.details(wrapped, seals.PAYEE, account.sealed) == details:
+        if encryption.details(wrapped, encryption.PAYEE, account.sealed) == details:
             return account
     return None
 
@@ -167,9 +167,9 @@ def confirm_account(
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(by.id != account.person_id, NOT_ALLOWED)
     require_untied(by.id, account.contractor_id, now)
-    accounts.require_independent_signer(by, now)
+    people_actions.require_independent_signer(by, now)
     mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
-    require(seals.number_index(heard) == account.number_index, mismatch_error)
+    require(encryption.number_index(heard) == account.number_index, mismatch_error)
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
     live_accounts = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
     if (previous := live_accounts.get("confirmed")) is not None:
@@ -225,19 +225,19 @@ def open_account(
     if previous is not None:
         previous.closed_at = now
         db.session.flush()
-    wrapped = people.vault().new_key()
+    wrapped = people_queries.vault().new_key()
     account = PayingAccount(
         place_id=place.id,
         path=place.path,
         holder=holder,
         wrapped=wrapped,
-        sealed=seals.seal(wrapped, seals.OWN, details),
-        tail=seals.tail(details.number),
+        sealed=encryption.seal(wrapped, encryption.OWN, details),
+        tail=encryption.tail(details.number),
         opened_by=by.id,
         opened_at=now,
         closed_at=None,
     )
     db.session.add(account)
     db.session.flush()
-    journal.write_audit_entry(by, "bank.open_account", None, now, account=account.id, place=place.id)
+    audit_trail.write_audit_entry(by, "bank.open_account", None, now, account=account.id, place=place.id)
     return account

@@ -7,10 +7,10 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import inline_literal
-from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.settlement.models import RepairOrder
@@ -62,7 +62,10 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
     """
     in_order = sorted(accounts, key=lambda account: account.id)
     keys = {
-        account: (account.place_id, seals.details(account.wrapped, seals.OWN, account.sealed).number)
+        account: (
+            account.place_id,
+            encryption.details(account.wrapped, encryption.OWN, account.sealed).number,
+        )
         for account in in_order
     }
     last = {key: account for account, key in keys.items()}

@@ -7,16 +7,16 @@ from typing import Any
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions, refusal_pages
+from micro_projects.execution.bank.accounts import actions, rejection_page
 from micro_projects.execution.bank.accounts import queries as account_queries
-from micro_projects.execution.bank.accounts.seals import AccountDetails
-from micro_projects.execution.bank.answering import handle_bank_form
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import handle_bank_form
 from micro_projects.execution.bank.forms import Account, ContributorCallBackForm
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
-from micro_projects.execution.funds.pledges import queries as pledges
+from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -28,9 +28,9 @@ def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow
 
     Raises `Refused` if the current user lacks permission `act` there.
     """
-    project = pledges.project(code)
+    project = pledge_queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
-    return project, pledges.by_number(project.id, number).pledge
+    return project, pledge_queries.by_number(project.id, number).pledge
 
 
 @bp.route("/projects/<code>/sources/<int:number>/account", methods=["GET", "POST"])
@@ -89,7 +89,7 @@ def check_refund_account(code: str, number: int) -> Any:
 def refuse_refund_account(code: str, number: int) -> Any:
     """Show or process the form for rejecting a refund account that failed the call-back."""
     project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
-    return refusal_pages.refuse(
+    return rejection_page.refuse(
         project,
         queries.live_accounts(pledge=pledge.id).get("entered"),
         url_for("bank.check_refund_account", code=code, number=number),

@@ -8,15 +8,15 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions, refusal_pages
+from micro_projects.execution.bank.accounts import actions, rejection_page
 from micro_projects.execution.bank.accounts import queries as account_queries
-from micro_projects.execution.bank.accounts.seals import AccountDetails
-from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
+from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.forms import Account, ContractorCallBackForm
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.procurement.tie_queries import require_untied
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import award_queries
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
@@ -42,7 +42,7 @@ def firm_account() -> Any:
         return redirect(url_for("projects.register_contractor"), 303)
     form = Account(holder=contractor.name)
     return handle_bank_form(
-        "execution/bank/accounts/firm_account.html",
+        "execution/bank/accounts/contractor_account.html",
         form,
         lambda now: actions.enter_account(
             get_actor(), form.holder.data or "", _read_account_details(form), now
@@ -94,7 +94,7 @@ def check_account(credit_code: str) -> Any:
 def refuse_account(credit_code: str) -> Any:
     """Show or process the form for rejecting a contractor's pending bank account."""
     contractor = queries.contractor_in_finance_area(credit_code, get_actor())
-    return refusal_pages.refuse(
+    return rejection_page.refuse(
         contractor,
         queries.live_accounts(contractor=contractor.firm.id).get("entered"),
         url_for("bank.check_account", credit_code=credit_code),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.execution.bank.differences import queries as difference_queries
+from micro_projects.disclosure.log.writer import disclose_about
+from micro_projects.execution.bank.differences import queries
 from micro_projects.execution.bank.differences.rules import total
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -26,8 +26,8 @@ def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
     `until`.
     """
     permit(by, "bank.reconcile", cycle.place_id, cycle.path)
-    comparison = difference_queries.comparison(cycle, until)
-    coverage = difference_queries.coverage(cycle.path)
+    comparison = queries.comparison(cycle, until)
+    coverage = queries.coverage(cycle.path)
     last = (until - timedelta(seconds=1)).astimezone(ZONE)
     sums = {"ledger": comparison.ledger.paid, "bank": comparison.bank.paid}
     month = {"year": last.year, "month": last.month}
@@ -54,4 +54,4 @@ def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
             "until": until.isoformat(),
         },
     )
-    journal.write_audit_entry(by, "bank.reconcile", cycle.ref, now, differences=comparison.count)
+    audit_trail.write_audit_entry(by, "bank.reconcile", cycle.ref, now, differences=comparison.count)

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, Select, and_, case, func, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import DueWork, SubjectRow
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail.models import DueWork, SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
@@ -18,11 +18,11 @@ from micro_projects.execution.bank.accounts.queries import last_entered
 from micro_projects.execution.bank.differences.rules import Comparison, UnpostedLine, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
-from micro_projects.execution.bank.statements import back_queries, ledger_queries
+from micro_projects.execution.bank.statements import ledger_queries, returned_payment_queries
 from micro_projects.execution.bank.statements.rules import CoveredPeriod, digest_after, gap_after
+from micro_projects.execution.funds.income_reversals.filter_queries import select_struck
+from micro_projects.execution.funds.income_reversals.queries import is_near
 from micro_projects.execution.funds.models import IncomeReversal, Posting
-from micro_projects.execution.funds.strikes.queries import is_near
-from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import ZONE
@@ -73,7 +73,7 @@ def _list_unposted_lines(cycle: Cycle, since: datetime, until: datetime | None) 
     """
     first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
     statement = _select_unposted_lines(
-        cycle.id, people.list_ancestor_paths(cycle.path), first, end, ended=until is not None
+        cycle.id, people_queries.list_ancestor_paths(cycle.path), first, end, ended=until is not None
     )
     lines: dict[int, UnpostedLine] = {}
     outgoing: dict[int, UnpostedLine] = {}
@@ -113,7 +113,7 @@ def _select_unposted_lines(
             BankLine.id,
             reversed_income.c.at,
         )
-        .add_columns(back_queries.is_manual_return())
+        .add_columns(returned_payment_queries.is_manual_return())
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .outerjoin(BankMatch, match)
         .outerjoin(reversed_income, reversed_income.c.amount == BankLine.amount)
@@ -147,7 +147,7 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
     query = (
         select(PayingAccount, BankStatement.digest, *covered)
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
-        .where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
+        .where(PayingAccount.path.in_(people_queries.list_ancestor_paths(path)))
     )
     periods_by_account: dict[PayingAccount, list[CoveredPeriod]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()

@@ -7,17 +7,16 @@ from typing import Any
 from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.differences import queries as difference_queries
+from micro_projects.execution.bank.differences import queries
 from micro_projects.execution.bank.differences.rules import sums, total
-from micro_projects.execution.bank.orders import payment_queries as order_payments
-from micro_projects.execution.bank.orders import receipt_actions
-from micro_projects.execution.bank.statements.line_words import ACTS
+from micro_projects.execution.bank.orders import payment_queries, receipt_actions
+from micro_projects.execution.bank.statements.line_display import ACTS
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import PAYMENT_KINDS
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money_words import in_words
@@ -37,14 +36,14 @@ MOST = 50
 @allow("bank.read")
 def differences(place: str, year: Slug) -> Any:
     """Show the public comparison of a cycle's ledger with the bank statements."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
-    comparison = difference_queries.comparison(cycle)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    comparison = queries.comparison(cycle)
     late = comparison.late(now().astimezone(ZONE).date())
     return render_template(
         "execution/bank/differences.html",
         place=community,
         cycle=cycle,
-        known=difference_queries.coverage(community.path),
+        known=queries.coverage(community.path),
         compared=comparison,
         late=late,
         late_sum=total(late),
@@ -64,9 +63,9 @@ def differences(place: str, year: Slug) -> Any:
 @allow("bank.confirm_receipt")
 def received(code: str, number: int) -> Any:
     """Record the contractor's confirmation that a payment arrived, then redirect to the payment."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     with begin_write() as at:
-        receipt_actions.confirm_receipt(get_actor(), project, projects.payment(project.id, number), at)
+        receipt_actions.confirm_receipt(get_actor(), project, project_queries.payment(project.id, number), at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -83,8 +82,8 @@ def _build_receipt(code: str, number: int) -> Document:
     Raises `Refused` unless the bank paid it, the contractor confirmed it and it was not returned or reversed.
     """
     page = page_queries.load_project_page(code)
-    request = projects.payment(page.project.id, number)
-    status = require_found(order_payments.bank_status(request.id), refusals.NO_RECEIPT)
+    request = project_queries.payment(page.project.id, number)
+    status = require_found(payment_queries.bank_status(request.id), refusals.NO_RECEIPT)
     require(status.came_back_on is None and not status.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
     received_at = require_found(status.received_at, refusals.NO_RECEIPT)
     require_found(status.booked_on, refusals.NO_LINE_FOR_RECEIPT)

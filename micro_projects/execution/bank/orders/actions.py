@@ -7,20 +7,20 @@ from datetime import datetime
 
 from sqlalchemy import select, update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.journal.models import AuditEntry
-from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.bank import notifications, queries, refusals, rules
-from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.models import OrderedPayment, PayingAccount, PaymentOrder
-from micro_projects.execution.bank.orders import attempt_queries
+from micro_projects.execution.bank.orders import double_payment_queries
 from micro_projects.execution.bank.orders.files import Order, Party, Transfer
 from micro_projects.execution.bank.rules import ORDER
-from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
+from micro_projects.execution.procurement.conflict_queries import require_untied_from_payees
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -47,7 +47,7 @@ def make_order(
     lines = [line for line in queries.to_order(account.path) if line.is_ready and line.code in chosen]
     require(len(lines) == len(set(chosen)), refusals.NOT_TO_ORDER)
     require(shown is None or all(hash_version(line.account_id or 0) in shown for line in lines), CHANGED)
-    possibly_paid = attempt_queries.not_to_order(place, lines)
+    possibly_paid = double_payment_queries.not_to_order(place, lines)
     require(not possibly_paid, refusals.PAID_BY_BANK, code=min(possibly_paid, default=""))
     order = PaymentOrder(
         account_id=account.id,
@@ -72,7 +72,7 @@ def make_order(
     ]
     bulk.insert_rows(OrderedPayment, "order_id payment_id refund_id account_id amount", rows)
     ref = Subject(ORDER.kind, order.id)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "bank.order", ref, now, payments=[line.code for line in lines], fen=order.total.fen
     )
     return order
@@ -88,14 +88,14 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
     lines = _require_payable_lines(order)
     require(lines, refusals.ALL_SHOWN)
     paying_account = db.session.get_one(PayingAccount, order.account_id)
-    payer = seals.details(paying_account.wrapped, seals.OWN, paying_account.sealed)
+    payer = encryption.details(paying_account.wrapped, encryption.OWN, paying_account.sealed)
     transfers = []
     for line in lines:
         assert line.wrapped is not None
-        payee = seals.details(line.wrapped, seals.PAYEE, line.account.sealed)
+        payee = encryption.details(line.wrapped, encryption.PAYEE, line.account.sealed)
         party = Party(payee.holder or line.account.holder, payee.number, payee.bank, payee.bank_code)
         transfers.append(Transfer(party, line.ordered.amount, line.code, line.title))
-    journal.write_audit_entry(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)
+    audit_trail.write_audit_entry(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)
     return Order(
         rules.order_code(place.code, order.number),
         Party(paying_account.holder, payer.number, payer.bank, payer.bank_code),
@@ -114,7 +114,7 @@ def _require_payable_lines(order: PaymentOrder) -> list[queries.OrderLine]:
     rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
     if order.state == "sent":
         rows = {number: line for number, line in rows.items() if not line.is_shown}
-    received_codes = attempt_queries.confirmed_in(list(rows.values()))
+    received_codes = double_payment_queries.confirmed_in(list(rows.values()))
     changed = next(
         (number for number, line in rows.items() if not line.still_holds or line.code in received_codes), 0
     )
@@ -152,10 +152,10 @@ def not_paid(
         line.ordered.dropped_at, line.ordered.unpaid = now, reason
     db.session.flush()
     ref = Subject(ORDER.kind, order.id)
-    journal.write_audit_entry(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])
-    recipients = {holder.person_id for holder in people.holders(place.path, now, ("finance", "officer"))} - {
-        by.id
-    }
+    audit_trail.write_audit_entry(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])
+    recipients = {
+        holder.person_id for holder in people_queries.holders(place.path, now, ("finance", "officer"))
+    } - {by.id}
     for line in lines:
         facts = {"title": line.title, "amount": line.ordered.amount, "name": line.account.holder}
         page = "sources" if line.ordered.refund_id else f"payments/{line.number}"
@@ -196,5 +196,5 @@ def warn_of_restore(since: datetime, now: datetime) -> None:
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
     message = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():
-        finance = {holder.person_id for holder in people.holders(place.path, now, ("finance",))}
+        finance = {holder.person_id for holder in people_queries.holders(place.path, now, ("finance",))}
         inbox.send_notification(finance, message, f"/c/{place.code}/bank", now, at_once=True)

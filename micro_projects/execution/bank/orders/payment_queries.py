@@ -21,10 +21,10 @@ from micro_projects.execution.bank.models import (
     PaymentReceipt,
 )
 from micro_projects.execution.bank.queries import LIVE, PAID_OUT
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

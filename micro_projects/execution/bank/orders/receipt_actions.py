@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.models import PaymentReceipt
-from micro_projects.execution.bank.orders import payment_queries as order_payments
+from micro_projects.execution.bank.orders import payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_YOUR_CONTRACT
@@ -25,10 +25,10 @@ def confirm_receipt(by: Actor, project: Project, payment: PaymentRequest, now: d
     already confirmed.
     """
     permit(by, "bank.confirm_receipt", project.place_id, project.path)
-    status = require_found(order_payments.bank_status(payment.id), refusals.NOT_SHOWN)
+    status = require_found(payment_queries.bank_status(payment.id), refusals.NOT_SHOWN)
     require(status.firm_person == by.id, NOT_YOUR_CONTRACT)
     require(status.booked_on is not None and status.came_back_on is None, refusals.NOT_SHOWN)
     require(status.received_at is None and not status.is_reversed, WRONG_STATE)
     db.session.add(PaymentReceipt(payment_id=payment.id, by_id=by.id, at=now))
     db.session.flush()
-    journal.write_audit_entry(by, "bank.confirm_receipt", project.ref, now, number=payment.number)
+    audit_trail.write_audit_entry(by, "bank.confirm_receipt", project.ref, now, number=payment.number)

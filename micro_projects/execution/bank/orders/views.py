@@ -10,12 +10,11 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from wtforms.fields import SelectChoice
 
-from micro_projects.execution.bank import desk_queries, queries, refusals, rules
-from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
+from micro_projects.execution.bank import queries, refusals, rules, task_queries
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.forms import ChoosePayments, NotPaid, Reason
-from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.orders import attempt_queries, layout
+from micro_projects.execution.bank.orders import actions, double_payment_queries, xlsx_template
 from micro_projects.execution.bank.orders.files import as_csv, as_xlsx, as_xml
 from micro_projects.execution.bank.queries import UnorderedPayment
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -61,8 +60,8 @@ def overview(place: str) -> Any:
         own=has_own_account,
         left=unordered,
         sum=Money.sum(payment.amount for payment in unordered),
-        checks=desk_queries.to_check(by),
-        accounts=(workloads := desk_queries.accounts(area.id) if has_own_account else []),
+        checks=task_queries.to_check(by),
+        accounts=(workloads := task_queries.accounts(area.id) if has_own_account else []),
         undecided=sum(workload.undecided for workload in workloads),
         orders=page(orders, lambda row: row[0].number, AT_ONCE),
         statements=page(statements, lambda row: row.number, AT_ONCE),
@@ -89,7 +88,9 @@ def new_order(place: str) -> Any:
     area = get_permitted_place(place, "bank.order")
     require(queries.paying_account(area.id), refusals.NO_PAYING_ACCOUNT)
     unordered = queries.to_order(area.path)
-    possibly_paid = attempt_queries.not_to_order(area, [payment for payment in unordered if payment.is_ready])
+    possibly_paid = double_payment_queries.not_to_order(
+        area, [payment for payment in unordered if payment.is_ready]
+    )
     payable = [payment for payment in unordered if payment.is_ready and payment.code not in possibly_paid]
     ready = {payment.code: payment for payment in payable[: queries.MOST_IN_ORDER]}
     form = ChoosePayments(payments=list(ready))
@@ -102,9 +103,7 @@ def new_order(place: str) -> Any:
         "execution/bank/new_order.html",
         form,
         lambda now: order_numbers.append(
-            order_actions.make_order(
-                get_actor(), area, form.payments.data or [], now, account_versions
-            ).number
+            actions.make_order(get_actor(), area, form.payments.data or [], now, account_versions).number
         ),
         lambda: url_for("bank.order", place=place, number=order_numbers[0]),
         place=area,
@@ -114,7 +113,7 @@ def new_order(place: str) -> Any:
         later=len(payable) - len(ready),
         blocked=[payment for payment in unordered if not payment.is_ready or payment.code in possibly_paid],
         doubted=possibly_paid,
-        confirmed=attempt_queries.confirmed(
+        confirmed=double_payment_queries.confirmed(
             [payment.id for payment in unordered if payment.code in possibly_paid and not payment.is_refund]
         ),
     )
@@ -138,7 +137,7 @@ def order(place: str, number: int) -> Any:
     payment_order = queries.order(area.id, number)
     lines = queries.in_order(payment_order.id)
     waiting = lines if payment_order.state == "made" else []
-    received_codes = attempt_queries.confirmed_in(waiting)
+    received_codes = double_payment_queries.confirmed_in(waiting)
     return render_template(
         "execution/bank/order.html",
         place=area,
@@ -166,9 +165,9 @@ def take_file(place: str, number: int) -> Any:
     write, media = FILES.get(form, FILES["xlsx"])
     if form == OWN:
         upload = request.files.get("template")
-        write = layout.read(upload.stream.read(LARGEST + 1) if upload else b"").filled
+        write = xlsx_template.read(upload.stream.read(LARGEST + 1) if upload else b"").filled
     with begin_write() as now:
-        order_data = order_actions.take_file(get_actor(), area, queries.order(area.id, number), form, now)
+        order_data = actions.take_file(get_actor(), area, queries.order(area.id, number), form, now)
     response = Response(write(order_data), mimetype=media)
     save_as(response, f"{order_data.code}.{'xlsx' if form == OWN else form}")
     response.headers["Cache-Control"] = "no-store"
@@ -186,7 +185,7 @@ def send_order(place: str, number: int) -> Any:
         lines = queries.in_order(payment_order.id)
         return render_template("execution/bank/send_order.html", place=area, order=payment_order, lines=lines)
     with begin_write() as now:
-        order_actions.send_order(get_actor(), area, queries.order(area.id, number), now)
+        actions.send_order(get_actor(), area, queries.order(area.id, number), now)
     return redirect(url_for("bank.order", place=place, number=number), 303)
 
 
@@ -215,7 +214,7 @@ def not_paid(place: str, number: int) -> Any:
     return handle_bank_form(
         "execution/bank/not_paid.html",
         form,
-        lambda now: order_actions.not_paid(
+        lambda now: actions.not_paid(
             get_actor(), area, payment_order, form.payments.data or [], form.reason.data or "", now
         ),
         lambda: back_url,
@@ -236,7 +235,7 @@ def call_off(place: str, number: int) -> Any:
     return handle_bank_form(
         "execution/bank/reason.html",
         form,
-        lambda now: order_actions.call_off(get_actor(), area, payment_order, form.reason.data or "", now),
+        lambda now: actions.call_off(get_actor(), area, payment_order, form.reason.data or "", now),
         lambda: back_url,
         title=_("作废付款单"),
         lede=_("只有还没有交给银行的才能作废。作废后，里面的款可以重新列单。"),

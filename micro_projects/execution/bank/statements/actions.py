@@ -9,17 +9,17 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.bank.statements.file import PreparedStatement
+from micro_projects.execution.bank.statements.upload_parsing import PreparedStatement
 from micro_projects.execution.project import parties
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -62,7 +62,7 @@ def import_statement(
         ]
         # insert now: the next statement checks which payments are still outstanding
         bulk.insert_rows(BankLine, _COLUMNS, rows)
-        journal.write_audit_entry(
+        audit_trail.write_audit_entry(
             by,
             "bank.import_statement",
             None,
@@ -167,8 +167,8 @@ def _insert_statements(
 def _build_line_row(
     line_id: int, line: Columns, parent_ids: tuple[int, int], returned_id: int | None
 ) -> tuple[Any, ...]:
-    """Return a parsed bank statement line as a tuple for bulk insertion; `line_id` is its id and `parent_ids` is (statement id,
-    account id).
+    """Return a parsed bank statement line as a tuple for bulk insertion; `line_id` is its id and `parent_ids` is
+    (statement id, account id).
     """
     return (
         line_id,
@@ -217,8 +217,8 @@ def _identify_returned_payments(
 
 def _notify_payment_returned(payment: statement_queries.ReleasedPayment, now: datetime) -> None:
     """Notify the contractor that its payment was returned to the paying account."""
-    project = projects.by_id(payment.project_id)
-    request = projects.payment(project.id, payment.number)
+    project = project_queries.by_id(payment.project_id)
+    request = project_queries.payment(project.id, payment.number)
     sentence = build_message(
         notifications.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount
     )

@@ -11,10 +11,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from micro_projects.execution.bank.statements import guessing
+from micro_projects.execution.bank.statements import column_guessing
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import Choices, Column, Layout, Note, Table, Workbook, headings, kinds
+from micro_projects.tables import Choices, Column, Layout, Note, Table, Workbook, cell_types, headings
 from micro_projects.tables.choices import letter
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.guessing import SAMPLE_ROWS, WIDEST
@@ -65,11 +65,11 @@ on:交易日期 out:借方金额（支出） in:贷方金额（收入） amount:
 name:对方户名 number:对方账号 other:对方户名和账号 payer:付款人户名 payer_number:付款人账号
 payee:收款人户名 payee_number:收款人账号 text:摘要、用途 serial:流水号 currency:币种 own:本方账号
 """  # zh only
-_RAW = kinds.make_validated_type(str)
+_RAW = cell_types.make_validated_type(str)
 """Unlike `kinds.TEXT`, corrections to such cells are not remembered."""
 STATEMENT = Table(
     tuple(
-        Column(key, name, kinds.TEXT if key == "way" else _RAW)
+        Column(key, name, cell_types.TEXT if key == "way" else _RAW)
         for key, name in (pair.split(":") for pair in _COLUMN_LABELS.split())
     )
 )
@@ -161,7 +161,7 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> StatementTabl
 
 def _is_complete(positions: Mapping[str, int]) -> bool:
     """Return whether the columns give each line's date and amount."""
-    return "on" in positions and guessing.has_amounts(positions)
+    return "on" in positions and column_guessing.has_amounts(positions)
 
 
 def _list_unknown_headings(header: Headings, among: Collection[int]) -> list[str]:
@@ -203,13 +203,13 @@ def _match_columns(header: Headings, choices: Choices) -> Headings:
     """Match a candidate heading row's columns: by choice, by known name, by wording, then by their cells."""
     chosen = choices.match_columns(header.sheet.name, header.written)
     sample = header.sheet.rows[header.below : header.below + SAMPLE_ROWS]
-    cells = guessing.sample_transactions([[as_text(cell) for cell in row[:WIDEST]] for row in sample])
+    cells = column_guessing.sample_transactions([[as_text(cell) for cell in row[:WIDEST]] for row in sample])
     names = {
         index: header.written.get(index, "")
         for index in range(max([*header.written, *cells], default=-1) + 1)
     }
     keys_by_wording = {
-        index: guessing.read_wording(name) for index, name in names.items() if index not in chosen
+        index: column_guessing.read_wording(name) for index, name in names.items() if index not in chosen
     }
     # Without its brackets, 交易金额(收入) would pass for the amount of every line.
     sided = {
@@ -236,7 +236,7 @@ def _match_columns(header: Headings, choices: Choices) -> Headings:
         for index in free - set(positions.values())
         if index in sided or normalize_heading(names[index]) not in _KNOWN_HEADINGS
     }
-    positions |= guessing.guess_from_cells(positions, unknown, cells)
+    positions |= column_guessing.guess_from_cells(positions, unknown, cells)
     bare = [index for index in keys_by_wording if normalize_heading(names[index]) == "账号"]  # zh only
     if bare == [positions.get("number")] and _has_counterparty_column(
         {key: index for key, index in positions.items() if key != "number"}
@@ -255,7 +255,7 @@ def _match_columns(header: Headings, choices: Choices) -> Headings:
         doubts={
             index: key
             for index, key in rivals.items()
-            if key not in positions and not guessing.has_amounts(positions)
+            if key not in positions and not column_guessing.has_amounts(positions)
         },
         choices=choices,
     )
@@ -278,7 +278,7 @@ def _add_columns_by_wording(
                 for index in fits[::-1]
             }
             fits = sorted(index for values, index in contents.items() if any(values)) or fits[:1]
-        if len(fits) == 1 or key not in guessing.MONEY:
+        if len(fits) == 1 or key not in column_guessing.MONEY:
             positions[key] = fits[0]
         else:
             rivals |= dict.fromkeys(fits, key)
@@ -290,7 +290,7 @@ def _extract_table(header: Headings, other_sheets: Sequence[Sheet]) -> Statement
     sheet = header.sheet
     for _, position in header.twice:
         raise Refused(TWICE, heading=header.written[position])
-    for position in (header.places[key] for key in guessing.MONEY if key in header.places):
+    for position in (header.places[key] for key in column_guessing.MONEY if key in header.places):
         in_yuan = all(is_in_yuan(sheet, row, position) for row in range(header.first, header.below))
         require(in_yuan, TEN_THOUSANDS, heading=header.written[position])
     count = sum(1 for row in sheet.rows[header.below :] if any(row))

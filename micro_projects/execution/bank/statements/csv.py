@@ -27,7 +27,7 @@ from micro_projects.execution.bank.statements.rules import (
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import normalize_width
-from micro_projects.tables import Note, kinds, read_workbook
+from micro_projects.tables import Note, cell_types, read_workbook
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import offer_layouts
 from micro_projects.tables.reading import PASSED, UNREAD
@@ -220,7 +220,7 @@ def _is_remark(row: _Row) -> bool:
     """Return whether a row has neither a date nor an amount, or starts with a label, and so is no transaction."""
     if _DAY.fullmatch(row.cells["on"]):
         return False
-    amounts = (kinds.compact(row.cells.get(column, "")) for column in ("out", "in", "amount"))
+    amounts = (cell_types.compact(row.cells.get(column, "")) for column in ("out", "in", "amount"))
     labelled = re.match(r"\D{2,20}[:：]", row.cells["first"]) and not row.cells["on"][:1].isdigit()
     return bool(labelled) or not any(re.fullmatch(r"\D{0,4}\d[\d,.E+]*\D{0,2}", cell) for cell in amounts)
 
@@ -240,8 +240,8 @@ def _is_split(row: Sequence[str], table: columns.StatementTable, usual: int) -> 
 def _build_empty_statement(
     title_text: str, today: date, opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
-    """Build a bank statement with no transactions for account number `account_number`, ending on the last date in the title
-    text `title_text`, or else at the end of last month.
+    """Build a bank statement with no transactions for account number `account_number`, ending on the last date in
+    the title text `title_text`, or else at the end of last month.
 
     Raises `Refused` unless both balances are given and equal.
     """
@@ -275,8 +275,8 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
 def _build_statement(
     lines: Sequence[StatementLine], opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
-    """Build the bank statement of account number `account_number` from ordered lines, deriving missing opening and closing
-    balances from running ones.
+    """Build the bank statement of account number `account_number` from ordered lines, deriving missing opening and
+    closing balances from running ones.
 
     Raises `Refused` if that is impossible.
     """
@@ -305,7 +305,7 @@ def _iter_keyed_rows(table: columns.StatementTable) -> Iterator[_Row]:
 
 def _normalise_sign(text: str) -> str:
     """Rewrite a negative number written with brackets, a trailing minus or another dash to use a leading minus."""
-    negative = _NEGATIVE_AMOUNT.fullmatch(kinds.compact(text))
+    negative = _NEGATIVE_AMOUNT.fullmatch(cell_types.compact(text))
     return "-" + "".join(negative.groups("")) if negative else text
 
 
@@ -428,7 +428,7 @@ def _parse_date(text: str, today: date) -> date:
     """Parse a transaction date. Raises `_InvalidRow` if it is unreadable, ambiguous or in the future."""
     match = _DAY.fullmatch(normalised := normalize("NFKC", text))
     if not match:
-        raise _InvalidRow(kinds.choose_date_error(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
+        raise _InvalidRow(cell_types.choose_date_error(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
     try:
         year, month, day = (int(part) for part in match.groups() if part)
         on = date(year, month, day)

@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.bank import refusals, rules
-from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.seals import LineText
+from micro_projects.execution.bank.accounts import encryption
+from micro_projects.execution.bank.accounts.encryption import LineText
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule
 from micro_projects.execution.bank.statements import explain_queries, review_queries
 from micro_projects.execution.bank.statements.explain_queries import UnrelatedLine
@@ -118,7 +118,7 @@ def _store_and_audit(by: Actor, place: Place, explanations: Sequence[_Explanatio
     effect without review.
     """
     count = _store_explanations(by, place, explanations, now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "bank.explain",
         None,
@@ -180,13 +180,13 @@ def save_rule(
     ]
     unselected = {candidate.key for candidate in candidates[: rules.MOST_TOGETHER]} - set(keys)
     require(not (keys and unselected), refusals.RULE_TAKES_MORE, count=len(unselected))
-    wrapped = people.vault().new_key()
+    wrapped = people_queries.vault().new_key()
     rule = BankRule(
         place_id=place.id,
         number=explain_queries.next_number(place.id),
         ground=ground,
         wrapped=wrapped,
-        sealed=seals.seal(wrapped, seals.RULE, LineText(counterparty, "", memo)),
+        sealed=encryption.seal(wrapped, encryption.RULE, LineText(counterparty, "", memo)),
         reason=reason,
         by_id=by.id,
         at=now,
@@ -196,7 +196,7 @@ def save_rule(
     db.session.add(rule)
     db.session.flush()
     _explain_lines(by, place, keys, candidates, ground, reason, now, rule)
-    journal.write_audit_entry(by, "bank.remember", None, now, place=place.id, rule=rule.number)
+    audit_trail.write_audit_entry(by, "bank.remember", None, now, place=place.id, rule=rule.number)
     chosen = set(keys)
     apply_saved_rules(by, place, now, [candidate for candidate in waiting if candidate.key not in chosen])
     return rule
@@ -238,4 +238,4 @@ def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:
     require(rule.ended_at is None, refusals.RULE_ENDED)
     rule.ended_at, rule.ended_by = now, by.id
     db.session.flush()
-    journal.write_audit_entry(by, "bank.end_rule", None, now, place=place.id, rule=rule.number)
+    audit_trail.write_audit_entry(by, "bank.end_rule", None, now, place=place.id, rule=rule.number)

@@ -7,23 +7,23 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, func, or_, select, true
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import queries, rules
-from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts import encryption
+from micro_projects.execution.bank.accounts.encryption import LineText
 from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
-from micro_projects.execution.bank.accounts.seals import LineText
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.models import BankReview
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.income_reversals.filter_queries import struck_sums
+from micro_projects.execution.funds.income_reversals.queries import could_match_line
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.queries import could_match_line
-from micro_projects.execution.funds.strikes.standing_queries import struck_sums
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
@@ -63,7 +63,7 @@ def list_unrelated_lines(place: Place, *conditions: ColumnElement[bool]) -> list
     ]
     sums = {movement.amount for movement in movements + lump_sums}
     contractor_indexes = _load_contractor_indexes(place.path)
-    decryptors = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
+    decryptors = {wrapped: encryption.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
     candidates = [
         UnrelatedLine(row.line, row.statement, decryptors[row.wrapped](row.line.sealed))
         for row in rows
@@ -122,13 +122,13 @@ def has_counterparty(names: Sequence[str]) -> ColumnElement[bool]:
     """Return the SQL condition that a line's counterparty is one of `names`; an empty name matches anyone."""
     if not all(map(rules.plain_name, names)):
         return true()
-    return BankLine.name_index.in_([seals.name_index(name) for name in names])
+    return BankLine.name_index.in_([encryption.name_index(name) for name in names])
 
 
 def _load_contractor_indexes(path: str) -> frozenset[bytes]:
     """Return the blind indexes of the names and account numbers of contractors that worked in an area."""
     rows = db.session.execute(*_select_area_contractors(path)).all()
-    return frozenset([*(seals.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
+    return frozenset([*(encryption.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
 
 
 @built_once
@@ -179,7 +179,8 @@ def list_saved_rules(place_id: int, *, ended: bool = False) -> list[SavedRule]:
         query = query.where(BankRule.ended_at.is_(None))
     rows = db.session.execute(query.order_by(BankRule.number.desc()))
     return [
-        SavedRule(row[0], seals.decrypt_rule_pattern(row[0].wrapped, row[0].sealed), row[1]) for row in rows
+        SavedRule(row[0], encryption.decrypt_rule_pattern(row[0].wrapped, row[0].sealed), row[1])
+        for row in rows
     ]
 
 

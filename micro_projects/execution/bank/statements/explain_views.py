@@ -13,8 +13,8 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import get_permitted_place
 from micro_projects.execution.bank.forms import ExplainTogether, FindLinesForm
 from micro_projects.execution.bank.statements import explain_actions, explain_queries, review_queries
 from micro_projects.execution.bank.statements.explain_queries import UnrelatedLine

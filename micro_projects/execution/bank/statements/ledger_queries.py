@@ -10,12 +10,12 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, case, cast, exists, func, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -27,11 +27,11 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
-from micro_projects.execution.bank.statements.back_queries import PART_BACK
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.bank.statements.returned_payment_queries import PART_BACK
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -174,7 +174,7 @@ def _select_unmatched_reversals(path: str, amounts: Sequence[Money]) -> Executab
 def _select_unmatched_postings(path: str) -> Select[*tuple[Any, ...]]:
     """Build the query for postings in and below an area that no bank line is matched to."""
     cycle = aliased(SubjectRow)
-    cycles = select(cycle.id).where(cycle.place_id.in_(places.ids_below(path)), cycle.kind == "cycle")
+    cycles = select(cycle.id).where(cycle.place_id.in_(place_queries.ids_below(path)), cycle.kind == "cycle")
     return _select_bank_postings().where(Posting.cycle_id.in_(cycles), ~SHOWN)
 
 
@@ -278,7 +278,9 @@ def _group_indexes_by_owner(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
     """Group (owner id, name, account index) rows into a set of blind indexes per owner."""
     by_owner: dict[int, set[bytes]] = {}
     for owner_id, name, number in rows:
-        by_owner.setdefault(owner_id, set()).update({seals.name_index(name), *([number] if number else [])})
+        by_owner.setdefault(owner_id, set()).update(
+            {encryption.name_index(name), *([number] if number else [])}
+        )
     return {owner_id: frozenset(indexes) for owner_id, indexes in by_owner.items()}
 
 

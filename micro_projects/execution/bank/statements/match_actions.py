@@ -9,23 +9,23 @@ from datetime import datetime
 
 from sqlalchemy import insert
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as inbox
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
-from micro_projects.execution.bank.orders import attempt_queries, payment_queries
+from micro_projects.execution.bank.orders import double_payment_queries, payment_queries
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import (
-    back_queries,
+    contractor_queries,
     explain_actions,
-    firm_queries,
     ledger_queries,
+    returned_payment_queries,
     review_actions,
 )
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges.models import Pledge
-from micro_projects.execution.procurement.tie_queries import (
+from micro_projects.execution.procurement.conflict_queries import (
     find_tied_contractor_ids,
     require_untied_from_payees,
 )
@@ -67,7 +67,7 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     _store_matches(by, [(line.id, movement) for line, movement in unique_matches], "", now)
     if unique_matches:
         review_actions.supersede_pending(by, [line.id for line, _ in unique_matches], now)
-        journal.write_audit_entry(
+        audit_trail.write_audit_entry(
             by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in unique_matches]
         )
     return len(unique_matches) + explain_actions.apply_saved_rules(by, place, now)
@@ -165,22 +165,22 @@ def settle(
     require(not statement_queries.matches([line.id]), refusals.DECIDED_ALREADY)
     tied_contractor_ids = find_tied_contractor_ids(by.id, now)
     require(
-        not (tied_contractor_ids and firm_queries.is_named(tied_contractor_ids, line, account.path)),
+        not (tied_contractor_ids and contractor_queries.is_named(tied_contractor_ids, line, account.path)),
         TIED_TO_FIRM,
     )
     review_actions.supersede_pending(by, [line.id], now)
     if choice in rules.GROUNDS:
         explain_actions.explain_or_propose(by, place, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
-        match, outgoing_line = require_found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
+        match, outgoing_line = require_found(returned_payment_queries.went_out_with(line), refusals.NOT_EQUAL)
         _record_return(by, [match], outgoing_line, line, reason, now)
     elif choice.startswith(RETURN_OF):
-        candidates = attempt_queries.may_have_come_back(place.path, line)
+        candidates = double_payment_queries.may_have_come_back(place.path, line)
         outgoing = require_found(candidates.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, outgoing.payments, now)
         _record_return(by, outgoing.matches, outgoing.line, line, reason, now)
         with inbox.batch_notifications():
-            for refund in back_queries.refunds_waiting(outgoing.matches):
+            for refund in returned_payment_queries.refunds_waiting(outgoing.matches):
                 _notify_refund_returned(*refund, now)
     elif choice.startswith(CAME_BACK):
         _record_refund_return(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
@@ -193,11 +193,13 @@ def settle(
         movement = require_found(next(equal, None), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, [part.payment_id for part in movement.parts or (movement,)], now)
         require(
-            not (tied_contractor_ids and firm_queries.paid_back(tied_contractor_ids, movement.postings)),
+            not (
+                tied_contractor_ids and contractor_queries.paid_back(tied_contractor_ids, movement.postings)
+            ),
             TIED_TO_FIRM,
         )
         _store_matches(by, [(line.id, movement)], reason, now)
-    journal.write_audit_entry(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
+    audit_trail.write_audit_entry(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
 
 def _record_return(
@@ -208,8 +210,8 @@ def _record_return(
     reason: str,
     now: datetime,
 ) -> None:
-    """Record that the incoming bank line `incoming` returns the outgoing line `outgoing`, undoing `matches` so that their
-    ledger postings await a new payment.
+    """Record that the incoming bank line `incoming` returns the outgoing line `outgoing`, undoing `matches` so that
+    their ledger postings await a new payment.
 
     A line that paid a whole order as one sum keeps its other matches.
     """
@@ -229,15 +231,17 @@ def _record_refund_return(
     Unless it was already ordered again, the refund is released for a new payment order and the staff member who
     agreed the pledge is notified.
     """
-    refunds = {refund.code: refund for refund in back_queries.refunds_out(place.path, line.amount)}
+    refunds = {
+        refund.code: refund for refund in returned_payment_queries.refunds_out(place.path, line.amount)
+    }
     refund = require_found(refunds.get(code), refusals.NOT_EQUAL)
     _record_return(by, [refund.match], refund.line, line, reason, now)
     if refund.ordered is not None:
         order = db.session.get_one(PaymentOrder, refund.ordered.order_id)
-        if not back_queries.was_paid_by_order(order, refund):
+        if not returned_payment_queries.was_paid_by_order(order, refund):
             return  # already ordered again and possibly in transit
         if order.state == "made":  # the bank evidently received it
-            journal.apply_transition(order, rules.ORDER, "send", by=by, at=now)
+            audit_trail.apply_transition(order, rules.ORDER, "send", by=by, at=now)
         refund.ordered.dropped_at, refund.ordered.unpaid = now, reason
         db.session.flush()
     _notify_refund_returned(refund.pledge, refund.project, refund.title, line.amount, now)
@@ -254,17 +258,17 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     permit(by, "bank.undo_match", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     matched = require_found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
-    matches = back_queries.undone_together([item.match for item in matched])
-    require_untied_from_payees(by.id, back_queries.paid_by(matches), now)
+    matches = returned_payment_queries.undone_together([item.match for item in matched])
+    require_untied_from_payees(by.id, returned_payment_queries.paid_by(matches), now)
     tied_contractor_ids = find_tied_contractor_ids(by.id, now)
     require(
         not (
             tied_contractor_ids
-            and firm_queries.paid_back(tied_contractor_ids, [item.posting_id for item in matches])
+            and contractor_queries.paid_back(tied_contractor_ids, [item.posting_id for item in matches])
         ),
         TIED_TO_FIRM,
     )
     for match in matches:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()
-    journal.write_audit_entry(by, "bank.undo_match", None, now, place=place.id, line=line.id)
+    audit_trail.write_audit_entry(by, "bank.undo_match", None, now, place=place.id, line=line.id)

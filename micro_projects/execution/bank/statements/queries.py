@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, exists, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -20,8 +20,6 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.rules import MatchableLine
-from micro_projects.execution.bank.statements.back_queries import ReleasedPayment as ReleasedPayment
-from micro_projects.execution.bank.statements.back_queries import sent_out as sent_out
 from micro_projects.execution.bank.statements.ledger_queries import BankPosting as BankPosting
 from micro_projects.execution.bank.statements.ledger_queries import Names as Names
 from micro_projects.execution.bank.statements.ledger_queries import (
@@ -33,7 +31,11 @@ from micro_projects.execution.bank.statements.ledger_queries import (
 from micro_projects.execution.bank.statements.ledger_queries import lump_sum_orders as lump_sum_orders
 from micro_projects.execution.bank.statements.ledger_queries import movements as movements
 from micro_projects.execution.bank.statements.ledger_queries import of_cycle as of_cycle
-from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.bank.statements.returned_payment_queries import (
+    ReleasedPayment as ReleasedPayment,
+)
+from micro_projects.execution.bank.statements.returned_payment_queries import sent_out as sent_out
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project

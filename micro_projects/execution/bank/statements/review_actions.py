@@ -7,15 +7,15 @@ from datetime import datetime
 
 from sqlalchemy import update
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import actions as accounts
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import refusals
-from micro_projects.execution.bank.statements import firm_queries, review_queries
+from micro_projects.execution.bank.statements import contractor_queries, review_queries
 from micro_projects.execution.bank.statements.models import BankMatch, BankReview
 from micro_projects.execution.bank.statements.queries import BankRow
 from micro_projects.execution.bank.statements.review_queries import PendingReview
-from micro_projects.execution.procurement.tie_queries import find_tied_contractor_ids
+from micro_projects.execution.procurement.conflict_queries import find_tied_contractor_ids
 from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,7 +26,7 @@ from micro_projects.web.access import permit
 def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> None:
     """Confirm, as the second person, these pending explanations of bank lines unrelated to projects, all or none."""
     pending = _load_for_review(by, place, review_ids, now)
-    accounts.require_independent_signer(by, now)
+    people_actions.require_independent_signer(by, now)
     reviews = [item.review for item in pending]
     matches = [
         BankMatch(
@@ -45,7 +45,7 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
     for review, match in zip(reviews, matches, strict=True):
         review.decided_by, review.decided_at, review.match_id = by.id, now, match.id
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "bank.confirm_explanation",
         None,
@@ -64,7 +64,7 @@ def reject_explanations(
     for review in reviews:
         review.decided_by, review.decided_at, review.rejected_reason = by.id, now, reason
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "bank.reject_explanation", None, now, place=place.id, lines=[review.line_id for review in reviews]
     )
 
@@ -84,7 +84,9 @@ def _load_for_review(
     require(all(item.review.by_id != by.id for item in pending), refusals.OWN_EXPLANATION)
     if contractor_ids := find_tied_contractor_ids(by.id, now):
         require(
-            not any(firm_queries.is_named(contractor_ids, item.row.line, place.path) for item in pending),
+            not any(
+                contractor_queries.is_named(contractor_ids, item.row.line, place.path) for item in pending
+            ),
             TIED_TO_FIRM,
         )
     return pending
@@ -107,7 +109,7 @@ def read_lines(by: Actor, place: Place, line_ids: Collection[int], now: datetime
     permit(by, "bank.read_lines", place.id, place.path)
     rows = review_queries.list_lines(place.id, line_ids)
     require(rows, refusals.NO_SUCH)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "bank.read_lines", None, now, place=place.id, lines=[row.line.id for row in rows]
     )
     return rows

@@ -9,12 +9,12 @@ from flask import render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import get_permitted_place
 from micro_projects.execution.bank.forms import ReviewExplanations
-from micro_projects.execution.bank.statements import line_words, review_actions, review_queries
+from micro_projects.execution.bank.statements import line_display, review_actions, review_queries
 from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.execution.bank.statements.review_queries import PendingReview
 from micro_projects.kernel.money import ZERO, Money
@@ -46,7 +46,7 @@ def review_explanations(place: str) -> Any:
     def render_page(refused: Refused | None) -> str:
         """Render the form for reviewing other people's explanations of bank lines, with any error."""
         pending = review_queries.list_pending(area.id, BankReview.by_id != get_actor().id)
-        names = people.names([item.review.by_id for item in pending])
+        names = people_queries.names([item.review.by_id for item in pending])
         form.reviews.choices = [
             SelectChoice(str(item.review.id), _format_review_label(item, names.get(item.review.by_id, "")))
             for item in pending
@@ -77,7 +77,7 @@ def _format_review_label(pending: PendingReview, author: str) -> str:
     facts = {
         "day": day(line.booked_on),
         "sum": money(Money(abs(line.amount.fen))),
-        "words": line_words.read_text(pending.row),
+        "words": line_display.read_text(pending.row),
     }
     line_label = (
         _("%(day)s付出%(sum)s %(words)s", **facts)
@@ -107,7 +107,7 @@ def explained_lines(place: str) -> Any:
         "execution/bank/statements/explained.html",
         place=area,
         month=month,
-        rows=line_words.prepare_lines(area.path, rows.rows, clear=may_settle),
+        rows=line_display.prepare_lines(area.path, rows.rows, clear=may_settle),
         next_key=rows.next_key,
         may_settle=may_settle,
     )
@@ -131,5 +131,5 @@ def read_lines(place: str) -> Any:
     return render_template(
         "execution/bank/statements/details.html",
         place=area,
-        rows=line_words.prepare_lines(area.path, rows, clear=True),
+        rows=line_display.prepare_lines(area.path, rows, clear=True),
     )

@@ -13,14 +13,19 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import pending_files
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, refusals, rules
-from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.forms import Reason, ReconcileLineForm, Upload
 from micro_projects.execution.bank.models import PayingAccount
-from micro_projects.execution.bank.orders import attempt_queries
-from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import back_queries, line_words, match_actions, review_queries
-from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.execution.bank.orders import double_payment_queries
+from micro_projects.execution.bank.statements import (
+    actions,
+    line_display,
+    match_actions,
+    returned_payment_queries,
+    review_queries,
+    upload_parsing,
+)
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.columns import SAMPLE, STATEMENT
 from micro_projects.execution.bank.statements.rules import ParseResult
@@ -77,7 +82,7 @@ def new_statement(place: str) -> Any:
     column_choices = read_column_choices(STATEMENT)
     try:
         today = now().astimezone(ZONE).date()
-        parsed = statement_file.read(data, today, form.opening.data, form.closing.data, column_choices)
+        parsed = upload_parsing.read(data, today, form.opening.data, form.closing.data, column_choices)
         if parsed.faults:
             faults = format_faults(
                 parsed.faults, next((layout.sheet for layout in parsed.layouts if layout.kind), "")
@@ -85,15 +90,15 @@ def new_statement(place: str) -> Any:
             return _render_upload_page(
                 area, account, form, faults, build_column_questions(STATEMENT, parsed, column_choices), token
             ), 422
-        account = statement_file.account_of(accounts, parsed.statements, form.account.data or "")
+        account = upload_parsing.account_of(accounts, parsed.statements, form.account.data or "")
         if request.form.get("look"):
-            statement_file.require_same_account(account, parsed.statements)
+            upload_parsing.require_same_account(account, parsed.statements)
             return _render_preview(
                 area, account, form, parsed, token, build_column_questions(STATEMENT, parsed, column_choices)
             )
-        prepared = statement_file.prepare(account, data, parsed.statements)
+        prepared = upload_parsing.prepare(account, data, parsed.statements)
         with begin_write() as at:
-            number = statement_actions.import_statement(get_actor(), area, account, prepared, at).number
+            number = actions.import_statement(get_actor(), area, account, prepared, at).number
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         questions = build_column_questions(STATEMENT, refused, column_choices)
@@ -124,7 +129,7 @@ def _render_preview(
     """Render the preview of a parsed statement: first lines, totals and how many lines were already imported."""
     lines = [line for parsed_statement in parsed.statements for line in parsed_statement.lines]
     return render_template(
-        "execution/bank/statements/look.html",
+        "execution/bank/statements/preview.html",
         place=place,
         paying=account,
         form=form,
@@ -134,7 +139,7 @@ def _render_preview(
         statements=parsed.statements,
         first=lines[:FIRST],
         count=len(lines),
-        known=statement_file.count_imported_lines(account, parsed.statements),
+        known=upload_parsing.count_imported_lines(account, parsed.statements),
         came=Money.sum(line.amount for line in lines if line.amount > ZERO),
         went=-Money.sum(line.amount for line in lines if line.amount < ZERO),
         notes=[note(warning) for warning in parsed.notes],
@@ -190,10 +195,10 @@ def statement(place: str, number: int) -> Any:
     )
 
 
-def _prepare_lines(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.LineDisplay]:
+def _prepare_lines(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_display.LineDisplay]:
     """Prepare bank lines for display, decrypting their text only if the current user may reconcile them."""
     decrypt = may(get_actor(), "bank.settle", place.id, place.path)
-    return line_words.prepare_lines(place.path, rows, clear=decrypt)
+    return line_display.prepare_lines(place.path, rows, clear=decrypt)
 
 
 @bp.get("/c/<place>/bank/lines")
@@ -233,20 +238,20 @@ def settle(place: str, number: int, line: int) -> Any:
     matchable = statement_queries.to_matchable(row.line)
     candidates = rules.candidates(matchable, match_actions.open_movements(account))
     form.what.choices = [
-        SelectChoice(movement.key, line_words.choice(movement, matchable)) for movement in candidates[:10]
+        SelectChoice(movement.key, line_display.choice(movement, matchable)) for movement in candidates[:10]
     ]
-    if earlier := back_queries.went_out_with(row.line):
+    if earlier := returned_payment_queries.went_out_with(row.line):
         form.what.choices += [
-            SelectChoice(match_actions.EARLIER_ATTEMPT, line_words.earlier_attempt(earlier[1]))
+            SelectChoice(match_actions.EARLIER_ATTEMPT, line_display.earlier_attempt(earlier[1]))
         ]
     if row.line.amount > ZERO:
         form.what.choices += [
-            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, outgoing.line))
-            for code, outgoing in attempt_queries.may_have_come_back(area.path, row.line).items()
+            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_display.return_of(code, outgoing.line))
+            for code, outgoing in double_payment_queries.may_have_come_back(area.path, row.line).items()
         ]
         form.what.choices += [
-            SelectChoice(f"{match_actions.CAME_BACK}{refund.code}", line_words.came_back(refund))
-            for refund in back_queries.refunds_out(area.path, row.line.amount)
+            SelectChoice(f"{match_actions.CAME_BACK}{refund.code}", line_display.came_back(refund))
+            for refund in returned_payment_queries.refunds_out(area.path, row.line.amount)
         ]
     form.what.choices += [SelectChoice(ground, _(label)) for ground, label in rules.GROUNDS.items()]
     return handle_bank_form(

@@ -19,7 +19,7 @@ from micro_projects.execution.bank.statements.rules import (
     StatementLine,
     require_balanced,
 )
-from micro_projects.execution.bank.statements.xml_reading import Element, parse
+from micro_projects.execution.bank.statements.xml_parser import Element, parse
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -165,7 +165,9 @@ def _parse_amount(element: Element, default: Element | None = None) -> Money:
 
 
 def _parse_date(element: Element, *paths: str) -> date:
-    """Parse the first date found at one of `paths`. Raises `_InvalidElement` if it is missing, invalid or a placeholder."""
+    """Parse the first date found at one of `paths`. Raises `_InvalidElement` if it is missing, invalid or a
+    placeholder.
+    """
     raw = element.said(*paths)
     try:
         day = date.fromisoformat(raw[:10])
@@ -199,7 +201,9 @@ def _parse_entry(entry: Element) -> Iterator[StatementLine]:
 
 
 def _build_line(entry: Element, detail: Element | None, on: date, amount: Money) -> StatementLine:
-    """Build a `StatementLine` with counterparty, memo and serial number from an entry and its optional transaction details."""
+    """Build a `StatementLine` with counterparty, memo and serial number from an entry and its optional transaction
+    details.
+    """
     element = detail or entry
     counterparty = "Cdtr" if amount < Money(0) else "Dbtr"
     memo_parts = [

@@ -8,20 +8,19 @@ from typing import Any
 
 from sqlalchemy import Executable, case, func, literal, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.recovery_queries import list_recovery_vouchers
 from micro_projects.execution.bank.vouchers.rules import PostedPayment
-from micro_projects.execution.budget import queries as budget
+from micro_projects.execution.budget_codes import queries as budget_code_queries
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.advance_queries import unearned_fen
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
@@ -42,7 +41,9 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[PostedPayment]
         pair = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
         rows += [entry for entry in pair if since <= entry[2] < until]
     rows.sort(key=lambda row: row[2])
-    codes = budget.of_payments([row[0].id for row in rows], {row[3] for row in rows}) if rows else {}
+    codes = (
+        budget_code_queries.of_payments([row[0].id for row in rows], {row[3] for row in rows}) if rows else {}
+    )
     vouchers = [_build_voucher_payment(row, codes) for row in rows] + list_recovery_vouchers(
         path, since, until
     )

@@ -8,14 +8,13 @@ from datetime import datetime
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.bank.vouchers.rules import PostedPayment
-from micro_projects.execution.budget import queries as budget
+from micro_projects.execution.budget_codes import queries as budget_code_queries
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.payments.recovery_models import Recovery
+from micro_projects.execution.payments.models import PaymentRequest, Recovery
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
@@ -44,7 +43,7 @@ def list_recovery_vouchers(path: str, since: datetime, until: datetime) -> list[
     ).all()
     if not rows:
         return []
-    codes = budget.of_payments([row.payment_id for row in rows], {row.cycle_id for row in rows})
+    codes = budget_code_queries.of_payments([row.payment_id for row in rows], {row.cycle_id for row in rows})
     vouchers = []
     for row in rows:
         voucher = PostedPayment(

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from micro_projects.execution.budget.rules import Codes
+from micro_projects.execution.budget_codes.rules import Codes
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.tables.writing import Cell
 

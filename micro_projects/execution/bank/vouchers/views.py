@@ -7,13 +7,14 @@ from typing import Any
 from flask import Response, render_template
 from flask_babel import gettext as _
 
-from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.vouchers import queries, register, rules
+from micro_projects.execution.bank.form_handling import get_permitted_place
+from micro_projects.execution.bank.vouchers import invoice_register as voucher_invoice_register
+from micro_projects.execution.bank.vouchers import queries, rules
 from micro_projects.execution.bank.vouchers.pages import MOST, instants, requested_date_range, send_table
-from micro_projects.execution.budget import queries as budget
-from micro_projects.execution.budget.rules import NOT_CODED
-from micro_projects.execution.invoices import queries as invoices
+from micro_projects.execution.budget_codes import queries as budget_code_queries
+from micro_projects.execution.budget_codes.rules import NOT_CODED
+from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.execution.project.machine import PAYMENT_STATES
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.kernel.money import Money
@@ -38,7 +39,7 @@ def vouchers(place: str) -> Any:
         sum=Money.sum(payment.paid for payment in payments),
         back=sum(not payment.is_payment for payment in payments),
         without=[payment for payment in payments if payment.codes is None],
-        grants=budget.grants(area.path, {payment.cycle_id for payment in payments}),
+        grants=budget_code_queries.grants(area.path, {payment.cycle_id for payment in payments}),
         may_classify=may(get_actor(), "project.classify", area.id, area.path),
     )
 
@@ -60,7 +61,7 @@ def voucher_file(place: str, form: str) -> Response:
 def invoice_register(place: str) -> Any:
     """Show the invoices submitted in a period."""
     area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
-    entries = invoices.register(area.path, *instants(since, until))
+    entries = invoice_queries.register(area.path, *instants(since, until))
     valid_amounts = [entry.request.amount for entry in entries if entry.request.state not in VOID_PAYMENTS]
     return render_template(
         "execution/bank/vouchers/invoices.html",
@@ -80,6 +81,10 @@ def invoice_register(place: str) -> Any:
 def invoice_file(place: str, form: str) -> Response:
     """Send a period's invoice register as XLSX or CSV."""
     area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
-    entries = invoices.register(area.path, *instants(since, until))
-    rows = (register.build_row(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries)
-    return send_table(form, f"{area.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)
+    entries = invoice_queries.register(area.path, *instants(since, until))
+    rows = (
+        voucher_invoice_register.build_row(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries
+    )
+    return send_table(
+        form, f"{area.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", voucher_invoice_register.HEADINGS, rows
+    )

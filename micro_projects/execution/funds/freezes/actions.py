@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.labels import OF_BATCH
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import list_batches
-from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.execution.funds import actions, notifications, offices, rules
+from micro_projects.disclosure.log.writer import disclose
+from micro_projects.execution.funds import actions, notifications, rules, two_person_rule
 from micro_projects.execution.funds.freezes import queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
@@ -18,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -70,7 +70,9 @@ def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, 
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "funds.ask_freeze", Subject(owner.kind, owner.id), now, number=row.number)
+    audit_trail.write_audit_entry(
+        by, "funds.ask_freeze", Subject(owner.kind, owner.id), now, number=row.number
+    )
     return row
 
 
@@ -78,16 +80,16 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Confirm and publish a recorded freeze; from then on no money can leave the affected accounts."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
-    confirming_office = offices.confirming_office(by, cycle.path, "district", row.asked_by)
+    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.asked_by)
     row.confirmed_by, row.confirmed_at = by.id, now
-    journal.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
+    audit_trail.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
     _disclose_freeze_change(cycle, row, confirming_office, now)
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Reject a wrongly recorded court or audit freeze of funds and notify the person who recorded it."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
-    journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
+    audit_trail.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     message = build_message(notifications.FREEZE_DECLINED, document=row.document)
     notifications.notify_rejected(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
 
@@ -98,7 +100,7 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
     require(document.strip(), rules.GROUNDS_NEEDED)
     freeze_rules.MACHINE.target(row.state, "ask_thaw")
     row.thaw_asked_by, row.thaw_document = by.id, document.strip()
-    journal.apply_transition(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
+    audit_trail.apply_transition(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
 
 
 def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
@@ -107,11 +109,11 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
-    confirming_office = offices.confirming_office(by, cycle.path, "district", row.thaw_asked_by or 0)
+    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.thaw_asked_by or 0)
     row.thawed_by = by.id
-    journal.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
+    audit_trail.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
     _disclose_freeze_change(cycle, row, confirming_office, now)
-    cycle_rounds = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
+    cycle_rounds = round_queries.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
     if cycle_rounds and cycle_rounds[-1].state == "void":
         actions.release_voided(by, cycle_rounds[-1].subject, now)
 
@@ -123,7 +125,7 @@ def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> Non
     message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
     notifications.notify_rejected(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by, row.thaw_document = None, ""
-    journal.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
+    audit_trail.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
 
 def _disclose_freeze_change(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:

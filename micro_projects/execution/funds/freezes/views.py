@@ -10,13 +10,13 @@ from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import build_breadcrumbs, handle_funds_form, titles
+from micro_projects.execution.funds import two_person_rule
 from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.form_handling import build_breadcrumbs, handle_funds_form, titles
 from micro_projects.execution.funds.forms import AskFreeze, AskThaw
 from micro_projects.execution.funds.freezes import actions, queries, rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
@@ -34,7 +34,7 @@ from micro_projects.web.preview import publish
 @allow("funds.ask_freeze")
 def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
-    community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
+    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     scopes = {cycle.code: _describe_freeze_scope(cycle)} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in scopes.items()]
@@ -62,7 +62,11 @@ def new_freeze(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def freeze(place: str, year: Slug, number: int) -> Any:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
-    community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
+    community, cycle, actor = (
+        place_queries.place(place),
+        cycle_queries.cycle(place, year),
+        get_actor_or_none(),
+    )
     row, kind, code = queries.by_number(cycle.id, number)
     is_staff = may(actor, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(is_staff or row.confirmed_by is not None, rules.NO_FREEZE)
@@ -85,7 +89,7 @@ def freeze(place: str, year: Slug, number: int) -> Any:
 
 def _describe_freeze_scope(cycle: Cycle) -> str:
     """Return what a freeze of this cycle covers: the year's money only if there is no other batch."""
-    if len(cycles.list_batches(cycle.place_id, cycle.year)) > 1:
+    if len(cycle_queries.list_batches(cycle.place_id, cycle.year)) > 1:
         return str(_("第%(batch)d批的全部资金（其他批次要分别冻结）", batch=cycle.batch))
     return str(_("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(cycle.slug)))
 
@@ -94,14 +98,14 @@ def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
     """Return whether `actor` may confirm this pending request to freeze or unfreeze funds."""
     asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
     is_pending = row.state in rules.WAITING
-    return is_pending and offices.may_confirm(actor, cycle.path, "district", asked_by or 0)
+    return is_pending and two_person_rule.may_confirm(actor, cycle.path, "district", asked_by or 0)
 
 
 @bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
 def ask_thaw(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for recording the document that lifts a freeze."""
-    community, cycle, form = places.place(place), cycles.cycle(place, year), AskThaw()
+    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), AskThaw()
     row = queries.by_number(cycle.id, number).freeze
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     return handle_funds_form(
@@ -128,7 +132,7 @@ STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
 def decide_freeze(place: str, year: Slug, number: int, step: str) -> Any:
     """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
-        cycle = cycles.cycle(place, year)
+        cycle = cycle_queries.cycle(place, year)
         row = queries.by_number(cycle.id, number).freeze
         if row.state == "thaw_asked":
             require_unchanged(row.thaw_document)

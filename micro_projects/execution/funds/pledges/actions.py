@@ -8,18 +8,18 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.disclosure.facts.own_parts import mark_person_name
-from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name
+from micro_projects.disclosure.log.writer import disclose
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds import rules
 from micro_projects.execution.funds.actions import Move, post
+from micro_projects.execution.funds.income_reversals.filter_queries import pending_reversal_number
+from micro_projects.execution.funds.income_reversals.rules import OPEN
 from micro_projects.execution.funds.pledges import queries
 from micro_projects.execution.funds.pledges import rules as pledge_rules
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.rules import OPEN
-from micro_projects.execution.funds.strikes.standing_queries import pending_reversal_number
 from micro_projects.execution.project import procedure_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -66,7 +66,7 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "funds.agree", _to_subject(project), now, number=row.number, fen=row.amount.fen
     )
     message = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
@@ -77,7 +77,7 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
 
 def require_unsigned(project: SubjectRow) -> None:
     """Raise `Refused` if the project has no committed money left, as after signing or termination."""
-    require(ledger.balance(project.id, "committed") > ZERO, pledge_rules.SIGNED)
+    require(funds_queries.balance(project.id, "committed") > ZERO, pledge_rules.SIGNED)
 
 
 def _build_contributor_facts(row: Pledge) -> dict[str, Any]:
@@ -116,7 +116,7 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
     require(reason.strip(), rules.REASON_NEEDED)
     row.ended_at, row.ended_reason = now, reason.strip()
     db.session.flush()
-    journal.write_audit_entry(by, "funds.end_pledge", _to_subject(project), now, number=number)
+    audit_trail.write_audit_entry(by, "funds.end_pledge", _to_subject(project), now, number=number)
     message = build_message(
         ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason
     )
@@ -176,7 +176,7 @@ def split_refund(
     if pledges and act in ("contract", "terminate"):  # A contribution can no longer be reversed after these.
         number = pending_reversal_number(project)
         require(number is None, OPEN, number=number)
-    public = max(Money.sum(ledger.balances(project.id).values()), ZERO)
+    public = max(Money.sum(funds_queries.balances(project.id).values()), ZERO)
     shares = [public, *(totals.balance for totals in pledges)]
     moves: list[Move] = []
     refunded: Counter[int] = Counter()

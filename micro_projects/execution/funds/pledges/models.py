@@ -6,8 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
-from micro_projects.disclosure.redactions import telling
-from micro_projects.execution.funds.strikes.models import unstruck
+from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.funds.income_reversals.models import unstruck
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -42,7 +42,7 @@ class Pledge(Base):
     ended_at: Mapped[datetime | None]
     ended_reason: Mapped[str | None]
     name_told: Mapped[str] = column_property(
-        telling.redact_column(name, "project", project_id, "money.pledged", "person", at=agreed_at)
+        redacted_columns.redact_column(name, "project", project_id, "money.pledged", "person", at=agreed_at)
     )
 
 

@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ScalarSelect, Select, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.funds.income_reversals.filter_queries import unstruck
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
 from micro_projects.execution.funds.rules import bank_reference
-from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found

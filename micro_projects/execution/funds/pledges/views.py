@@ -9,12 +9,12 @@ from typing import Any
 from flask import render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
-from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.funds.answering import handle_funds_form
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.form_handling import handle_funds_form
 from micro_projects.execution.funds.forms import AgreePledge, ReasonForm, RecordContribution
 from micro_projects.execution.funds.pledges import actions, queries
 from micro_projects.execution.funds.pledges.rules import PARTIES
@@ -31,12 +31,12 @@ def sources(code: str) -> Any:
     """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
     balances, pledges, actor = (
-        ledger.balances(project.id),
+        funds_queries.balances(project.id),
         queries.of_project(project.id),
         get_actor_or_none(),
     )
     unsigned = balances.get("committed", ZERO) > ZERO
-    parts = project_hooks.render_refund_statuses.emit(project, actor)
+    parts = execution_hookspecs.render_refund_statuses.emit(project, actor)
     return render_template(
         "execution/funds/sources.html",
         project=project,
@@ -54,7 +54,7 @@ def sources(code: str) -> Any:
 
 def _get_project_title(project: SubjectRow) -> str:
     """Return the project's title."""
-    return str(letter_hooks.describe_subjects("project", [project.id])[project.id].title)
+    return str(inbox_hookspecs.describe_subjects("project", [project.id])[project.id].title)
 
 
 def _handle_pledge_form(

@@ -1,5 +1,5 @@
 """Monthly and annual financial statements and the year-end closing.
 
-Owns statement totals, closed periods and carry-over between cycles. Start with `adding_up.py`, then
+Owns statement totals, closed periods and carry-over between cycles. Start with `calculation.py`, then
 `closing_actions.py`.
 """

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import list_batches
-from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.funds import queries, rules
 from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.statement import closing_queries
-from micro_projects.execution.funds.statement.adding_up import add_up
+from micro_projects.execution.funds.statement.calculation import add_up
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.execution.funds.statement.totals import compute_totals
 from micro_projects.execution.funds.year import queries as year_queries
@@ -110,7 +110,9 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
     message = build_message(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
     entry = disclose_about(cycle, "money.month", message, at=now, facts=facts)
     _record_closing(cycle, "month", since, until, entry)
-    journal.write_audit_entry(by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month)
+    audit_trail.write_audit_entry(
+        by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month
+    )
 
 
 def close_past_years(by: Actor, now: datetime) -> None:
@@ -138,7 +140,7 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **statement.told()}
     entry = disclose_about(cycle, "money.year", message, at=now, facts=facts)
     _record_closing(cycle, "year", since, now, entry)
-    journal.write_audit_entry(by, "funds.close_year", cycle.ref, now, year=cycle.year)
+    audit_trail.write_audit_entry(by, "funds.close_year", cycle.ref, now, year=cycle.year)
 
 
 def _record_closing(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:

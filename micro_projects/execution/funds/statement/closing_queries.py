@@ -8,13 +8,13 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, func, literal, select, text
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Log
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import FlowTotal
+from micro_projects.execution.funds.statement.calculation import FlowTotal
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -9,7 +9,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
+from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

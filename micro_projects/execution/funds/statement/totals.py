@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass
 
-from micro_projects.execution.funds.statement.adding_up import Statement
+from micro_projects.execution.funds.statement.calculation import Statement
 from micro_projects.kernel.money import ZERO, Money
 
 FREE = ("pool", "reserved", "variation_reserve", "urgent_reserve")

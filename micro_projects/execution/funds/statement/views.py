@@ -7,17 +7,16 @@ from typing import Any
 from flask import render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_period
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds import rules
-from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
-from micro_projects.execution.funds.statement import closing_queries as queries
-from micro_projects.execution.funds.statement import total_queries
-from micro_projects.execution.funds.statement.adding_up import Statement, add_up
-from micro_projects.execution.funds.statement.words import (
+from micro_projects.execution.funds.form_handling import build_breadcrumbs, titles
+from micro_projects.execution.funds.statement import closing_queries, total_queries
+from micro_projects.execution.funds.statement.calculation import Statement, add_up
+from micro_projects.execution.funds.statement.summaries import (
     came_in,
     describe_unconfirmed,
     describe_use,
@@ -37,10 +36,12 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
     """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
     now.
     """
-    community, cycle = places.place(place), cycles.cycle(place, year)
-    closed = next((period for period in queries.closings(cycle.id) if period.closing.kind == "year"), None)
-    before, after = queries.flow_totals_split_at(cycle.id, closed.closing.ends_at if closed else None)
-    balances = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    closed = next(
+        (period for period in closing_queries.closings(cycle.id) if period.closing.kind == "year"), None
+    )
+    before, after = closing_queries.flow_totals_split_at(cycle.id, closed.closing.ends_at if closed else None)
+    balances = {kind: money.fen for kind, money in funds_queries.balances_by_kind(cycle.id).items()}
     return {
         "place": community,
         "cycle": cycle,

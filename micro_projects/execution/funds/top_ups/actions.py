@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds import notifications, offices, rules
+from micro_projects.execution.funds import notifications, rules, two_person_rule
 from micro_projects.execution.funds.actions import post
 from micro_projects.execution.funds.top_ups import queries
 from micro_projects.execution.funds.top_ups import rules as top_up_rules
@@ -34,7 +34,7 @@ def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, n
         amount=amount,
         document=document.strip(),
         reason=reason.strip(),
-        office=offices.recording_office(by, cycle.path),
+        office=two_person_rule.recording_office(by, cycle.path),
         recorded_by=by.id,
         recorded_at=now,
         decided_office=None,
@@ -44,7 +44,9 @@ def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, n
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "funds.record_top_up", cycle.ref, now, number=row.number, fen=amount.fen)
+    audit_trail.write_audit_entry(
+        by, "funds.record_top_up", cycle.ref, now, number=row.number, fen=amount.fen
+    )
     return row
 
 
@@ -53,9 +55,9 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     require(cycle.state == "open", top_up_rules.NOT_RUNNING)
     top_up_rules.MACHINE.target(row.state, "confirm")
-    row.decided_office = offices.confirming_office(by, cycle.path, row.office, row.recorded_by)
+    row.decided_office = two_person_rule.confirming_office(by, cycle.path, row.office, row.recorded_by)
     row.decided_by = by.id
-    journal.apply_transition(
+    audit_trail.apply_transition(
         row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
     )
     params = {"amount": row.amount, "document": row.document, "reason": row.reason}
@@ -82,7 +84,7 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     top_up_rules.MACHINE.target(row.state, "decline")
     row.decided_by = by.id
-    journal.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
+    audit_trail.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
     message = build_message(notifications.TOP_UP_DECLINED, document=row.document)
     notifications.notify_rejected(
         by, row.recorded_by, message, cycle, f"top-ups/{row.number}", now, row.office

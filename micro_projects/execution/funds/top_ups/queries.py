@@ -7,13 +7,13 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, Select, func, null, select, union_all
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.funds.income_reversals.filter_queries import unstruck
 from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.execution.funds.rules import paper_number
-from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db

@@ -7,16 +7,15 @@ from typing import Any
 from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import build_breadcrumbs, handle_funds_form
+from micro_projects.execution.funds import two_person_rule
 from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.form_handling import build_breadcrumbs, handle_funds_form
 from micro_projects.execution.funds.forms import RecordTopUp
-from micro_projects.execution.funds.top_ups import actions as top_up_actions
-from micro_projects.execution.funds.top_ups import queries, rules
+from micro_projects.execution.funds.top_ups import actions, queries, rules
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
@@ -29,13 +28,13 @@ from micro_projects.web.preview import publish
 @allow("funds.record_top_up")
 def new_top_up(place: str, year: Slug) -> Any:
     """Show and handle the form for recording a top-up."""
-    community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
+    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
     def record_top_up(now: Any) -> int:
         """Record the submitted top-up and return its number."""
         amount, document = form.amount.data or ZERO, form.document.data or ""
-        return top_up_actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
+        return actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
     return handle_funds_form(
         form,
@@ -53,7 +52,7 @@ def new_top_up(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def top_up(place: str, year: Slug, number: int) -> Any:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
     row, is_staff = queries.by_number(cycle.id, number), _can_confirm_top_ups(cycle)
     require(is_staff or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
@@ -65,9 +64,10 @@ def top_up(place: str, year: Slug, number: int) -> Any:
         struck=row.state == "posted" and row not in queries.posted(cycle.id),
         works=is_staff,
         own=is_staff and get_actor().id == row.recorded_by,
-        confirms=is_staff and offices.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
+        confirms=is_staff
+        and two_person_rule.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
         states=rules.STATES,
-        offices=offices.OFFICES,
+        offices=two_person_rule.OFFICES,
     )
 
 
@@ -81,8 +81,8 @@ def _can_confirm_top_ups(cycle: Cycle) -> bool:
 def confirm_top_up(place: str, year: Slug, number: int) -> Any:
     """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
-        cycle = cycles.cycle(place, year)
-        top_up_actions.confirm(get_actor(), cycle, queries.by_number(cycle.id, number), at)
+        cycle = cycle_queries.cycle(place, year)
+        actions.confirm(get_actor(), cycle, queries.by_number(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)
 
 
@@ -91,6 +91,6 @@ def confirm_top_up(place: str, year: Slug, number: int) -> Any:
 def decline_top_up(place: str, year: Slug, number: int) -> Any:
     """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
-        cycle = cycles.cycle(place, year)
-        top_up_actions.decline(get_actor(), cycle, queries.by_number(cycle.id, number), at)
+        cycle = cycle_queries.cycle(place, year)
+        actions.decline(get_actor(), cycle, queries.by_number(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)

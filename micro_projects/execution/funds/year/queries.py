@@ -8,15 +8,15 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, exists, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import get_alias
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.freezes.queries import in_force
 from micro_projects.execution.funds.models import Closing, LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
+from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -62,14 +62,18 @@ def list_other_batches(cycle_id: int) -> Sequence[Cycle]:
 
 def find_spare(cycle_id: int, kind: str) -> Money:
     """Return how much a batch can pass on from a shared account. It keeps all that its own ballot could cost."""
-    balances = ledger.balances(cycle_id)
+    balances = funds_queries.balances(cycle_id)
     spare = balances.get(kind, ZERO)
     if kind != "pool":
         return spare
     if reserved := balances.get("reserved", ZERO):
         # Proposals that lost count too: they return to the ballot if the round is voided.
-        return spare + max(ZERO, reserved - ledger.sum_ballot_costs(cycle_id, *ledger.WAITING, "not_funded"))
-    return max(ZERO, spare - ledger.sum_ballot_costs(cycle_id, *ledger.WAITING)) if spare else ZERO
+        return spare + max(
+            ZERO, reserved - funds_queries.sum_ballot_costs(cycle_id, *funds_queries.WAITING, "not_funded")
+        )
+    return (
+        max(ZERO, spare - funds_queries.sum_ballot_costs(cycle_id, *funds_queries.WAITING)) if spare else ZERO
+    )
 
 
 def find_spare_elsewhere(cycle_id: int, kind: str) -> Money:
@@ -79,7 +83,7 @@ def find_spare_elsewhere(cycle_id: int, kind: str) -> Money:
 
 def find_available(cycle_id: int, kind: str) -> Money:
     """Return how much a batch can spend from a shared account: its balance and what it can draw."""
-    return ledger.balance(cycle_id, kind) + find_spare_elsewhere(cycle_id, kind)
+    return funds_queries.balance(cycle_id, kind) + find_spare_elsewhere(cycle_id, kind)
 
 
 def is_held_elsewhere(cycle_id: int) -> bool:

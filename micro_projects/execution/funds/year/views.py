@@ -6,8 +6,8 @@ from typing import Any
 
 from flask import redirect, render_template, url_for
 
-from micro_projects.community.places import queries as places
-from micro_projects.cycles import queries as cycles
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.rules import NO_CYCLE, STATES
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.statement import closing_actions
@@ -23,8 +23,8 @@ from micro_projects.web.preview import publish
 @allow("funds.read")
 def year_budget(place: str, year: int) -> Any:
     """Show the year's budget, what each batch has used and what is left."""
-    community = places.community(place)
-    batches = cycles.list_batches(community.id, year)
+    community = place_queries.community(place)
+    batches = cycle_queries.list_batches(community.id, year)
     require(batches, NO_CYCLE)
     finished = all(batch.state in ("ended", "dropped") for batch in batches)
     may_close = finished and may(get_actor_or_none(), "funds.close_year_early", community.id, community.path)
@@ -44,7 +44,7 @@ def year_budget(place: str, year: int) -> Any:
 @allow("funds.close_year_early")
 def close_year(place: str, year: int) -> Any:
     """Close the year's accounts early, after a preview."""
-    cycle = cycles.cycle(place, year)
+    cycle = cycle_queries.cycle(place, year)
     with publish() as now:
         closing_actions.close_year_early(get_actor(), cycle, now)
     return redirect(url_for("funds.year_budget", place=place, year=year), 303)

@@ -1,4 +1,4 @@
 """The auditor's dashboard: red flags, the audit-trail viewer and unmasking.
 
-Start with `shown.py`, which lists every flag.
+Start with `catalogue.py`, which lists every flag.
 """

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, and_, false, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

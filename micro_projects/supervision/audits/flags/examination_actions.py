@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -28,4 +28,4 @@ def record_examination(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "audit.examine_flag", None, now, place=place.id, examination=row.id)
+    audit_trail.write_audit_entry(by, "audit.examine_flag", None, now, place=place.id, examination=row.id)

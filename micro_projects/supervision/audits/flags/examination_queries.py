@@ -12,10 +12,10 @@ from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits.flags.catalogue import Flag
 from micro_projects.supervision.audits.flags.examination_models import FlagExamination
-from micro_projects.supervision.audits.flags.identity import compute_key
+from micro_projects.supervision.audits.flags.row_keys import compute_key
 from micro_projects.supervision.audits.flags.scope import within
-from micro_projects.supervision.audits.flags.shown import Flag
 
 
 class Entry(NamedTuple):

@@ -8,16 +8,16 @@ from typing import Any
 
 from flask import abort, render_template, request, url_for
 
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require_found
 from micro_projects.supervision.audits.blueprint import bp
-from micro_projects.supervision.audits.flags import desk_reading, examination_actions, shown
+from micro_projects.supervision.audits.flags import audit_trail_queries, catalogue, examination_actions
 from micro_projects.supervision.audits.flags.examination_queries import Entry, attach_notes
 from micro_projects.supervision.audits.flags.forms import ExaminationForm, ScopeForm
-from micro_projects.supervision.audits.flags.identity import list_codes
-from micro_projects.supervision.audits.flags.peers.checks import ROLES, TOPICS
+from micro_projects.supervision.audits.flags.peers.catalogue import ROLES, TOPICS
 from micro_projects.supervision.audits.flags.period import Period
+from micro_projects.supervision.audits.flags.row_keys import list_codes
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
@@ -46,15 +46,15 @@ class Selection:
     @property
     def context(self) -> dict[str, Any]:
         """What the tables of flags need."""
-        return {"kept": self.args, "subject": shown.subject, "party_roles": ROLES, "topics": TOPICS}
+        return {"kept": self.args, "subject": catalogue.subject, "party_roles": ROLES, "topics": TOPICS}
 
 
 def read_selection() -> Selection:
     """Return the requested selection. Raises `Refused` for an area that the user does not audit."""
     form, place = ScopeForm(request.args), None
-    paths = desk_reading.outermost(desk_reading.list_audited_paths(get_actor()))
+    paths = audit_trail_queries.outermost(audit_trail_queries.list_audited_paths(get_actor()))
     if code := request.args.get("place"):
-        place = places.place(code)
+        place = place_queries.place(code)
         permit(get_actor(), "audit.read", place.id, place.path)
         paths = [place.path]
     return Selection(form, place, paths, form.read_period())
@@ -64,10 +64,10 @@ def read_selection() -> Selection:
 @allow("audit.read")
 def show_flag(flag: str) -> Any:
     """List all of a flag's rows, examined or not; with ``lead``, show one row and take a note on it."""
-    if all(check.code != flag for check in shown.CHECKS):
+    if all(check.code != flag for check in catalogue.CHECKS):
         abort(404)
     selection, form = read_selection(), ExaminationForm()
-    results = shown.evaluate_flags(selection.paths, now(), selection.period, only=flag)
+    results = catalogue.evaluate_flags(selection.paths, now(), selection.period, only=flag)
     entries = attach_notes(results.flags, get_actor())[flag]
     if request.method == "POST" or "lead" in request.args:
         entry = next((candidate for candidate in entries if candidate.key == request.args.get("lead")), None)
@@ -84,7 +84,7 @@ def show_flag(flag: str) -> Any:
 
 
 def _examine_lead(
-    entry: Entry, results: shown.FlagResults, selection: Selection, form: ExaminationForm
+    entry: Entry, results: catalogue.FlagResults, selection: Selection, form: ExaminationForm
 ) -> Any:
     """Show a row with its evidence and notes, or save a note."""
     check = results.flags[0].check
@@ -97,7 +97,7 @@ def _examine_lead(
             for subject in subjects.values()
             if subject and subject.path.startswith(tuple(selection.paths))
         )
-        place = places.below([next(subject_paths, selection.paths[0])], grids=False)[0]
+        place = place_queries.below([next(subject_paths, selection.paths[0])], grids=False)[0]
         examination_actions.record_examination(
             get_actor(),
             place,

@@ -10,14 +10,14 @@ from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.discussion.opinions.models import Opinion
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
@@ -44,7 +44,7 @@ def render_split_warning(proposal: Proposal, actor: Actor | None, now: datetime)
     if not proposal.simplified:
         return ""
     for parts in _load_parts(
-        SubjectRow.place_id == proposal.place_id, Cycle.year == proposals.cycle_of(proposal).year
+        SubjectRow.place_id == proposal.place_id, Cycle.year == proposal_queries.cycle_of(proposal).year
     ):
         for part in parts:
             if part.code == proposal.code and (split := find_split(part, parts)):

@@ -25,7 +25,7 @@ from sqlalchemy import (
     union_all,
 )
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import ids_within
 from micro_projects.db.expressions import starts_with
@@ -39,11 +39,11 @@ from micro_projects.execution.bank.models import (
     PaymentOrder,
 )
 from micro_projects.execution.bank.statements import review_queries
-from micro_projects.execution.bank.statements.back_queries import is_manual_return
+from micro_projects.execution.bank.statements.returned_payment_queries import is_manual_return
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds.strikes.queries import is_near
-from micro_projects.execution.funds.strikes.standing_queries import select_struck
+from micro_projects.execution.funds.income_reversals.filter_queries import select_struck
+from micro_projects.execution.funds.income_reversals.queries import is_near
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.extensions import db

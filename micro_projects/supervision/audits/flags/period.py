@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from sqlalchemy import exists, select, true
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE

@@ -24,18 +24,18 @@ from sqlalchemy import (
     union_all,
 )
 
-from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -44,7 +44,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.supervision.audits.flags import rules as flag_rules
+from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
 from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
@@ -87,12 +87,12 @@ def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | Non
 
 def load_projects_and_contracts(
     paths: Sequence[str], by_cycle: dict[int, Ruleset]
-) -> tuple[list[flag_rules.Project], list[flag_rules.Project], list[flag_rules.Project]]:
+) -> tuple[list[rules.Project], list[rules.Project], list[rules.Project]]:
     """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
     """
-    current: dict[str, flag_rules.Project] = {}
-    with_earlier_costs: dict[str, flag_rules.Project] = {}
+    current: dict[str, rules.Project] = {}
+    with_earlier_costs: dict[str, rules.Project] = {}
     signed = []
     for row in db.session.execute(*_select_projects(paths, whole=is_district(paths))):
         project = _build_project_row(row, by_cycle)
@@ -181,10 +181,10 @@ def _had_competing_quotation() -> Exists:
     )
 
 
-def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> flag_rules.Project:
+def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rules.Project:
     """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
     ruleset = by_cycle.get(row.cycle_id or 0) or Ruleset()
-    return flag_rules.Project(
+    return rules.Project(
         code=row.code,
         title=row.title,
         kind=row.kind,
@@ -283,10 +283,10 @@ def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[Late
     """Return two lists of red-flag rows: public notices put on the notice board late, and those put up just before
     they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
     """
-    calendar = places.calendar()
+    calendar = place_queries.calendar()
     late, last_minute = [], []
     for code, owner, posted_at, on_board_at, released_at in notices:
-        due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
+        due = add_working_days(posted_at, rules.POSTING_DAYS, calendar)
         if (on_board_at or now) > due:
             late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
         if row := flag_late_posting(code, owner, on_board_at, released_at):
@@ -304,7 +304,7 @@ def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any,
     first = select(first_posted_at).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()
-    in_area = within(Notice.path, below) if whole else Notice.place_id.in_(places.ids_within(below))
+    in_area = within(Notice.path, below) if whole else Notice.place_id.in_(place_queries.ids_within(below))
     return (
         select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
         .where(in_area, Notice.ends_at.is_not(None))
@@ -325,7 +325,7 @@ def _select_last_minute_activity(windows: Sequence[Window]) -> Select[*tuple[Any
     hour of the proposal period. Selects cycle id and that count, padded with zeros for a UNION.
     """
     seconds_left = extract("epoch", Phase.ends_at) - extract("epoch", AuditEntry.at)
-    last_hour_count = func.count().filter(seconds_left <= int(flag_rules.LAST.total_seconds()))
+    last_hour_count = func.count().filter(seconds_left <= int(rules.LAST.total_seconds()))
     return (
         select(cast(SubjectRow.cycle_id, String), last_hour_count, *(literal(0) for _ in CHANNELS))
         .join(
@@ -339,8 +339,8 @@ def _select_last_minute_activity(windows: Sequence[Window]) -> Select[*tuple[Any
         )
         .group_by(SubjectRow.cycle_id)
         .having(
-            last_hour_count >= flag_rules.LAST_STEPS,
-            last_hour_count * 100 >= func.count() * flag_rules.LAST_SHARE,
+            last_hour_count >= rules.LAST_STEPS,
+            last_hour_count * 100 >= func.count() * rules.LAST_SHARE,
         )
     )
 
@@ -361,7 +361,7 @@ def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = No
     """
     times_by_origin: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
     for facts, place, at in db.session.execute(
-        *_select_account_events(paths, since or now - flag_rules.ORIGIN_DAYS)
+        *_select_account_events(paths, since or now - rules.ORIGIN_DAYS)
     ):
         parsed = canonical.load(facts.encode())
         assert isinstance(parsed, dict)
@@ -369,8 +369,8 @@ def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = No
             times_by_origin[place, str(parsed["origin"])].append(at)
     flagged = []
     for (place, _), times in times_by_origin.items():
-        counts = [bisect_right(times, at + flag_rules.ORIGIN_DAYS) - index for index, at in enumerate(times)]
-        if (peak := max(counts)) >= flag_rules.SAME_ORIGIN:
+        counts = [bisect_right(times, at + rules.ORIGIN_DAYS) - index for index, at in enumerate(times)]
+        if (peak := max(counts)) >= rules.SAME_ORIGIN:
             first = counts.index(peak)
             flagged.append(SameOrigin(place, peak, times[first], times[first + peak - 1]))
     return flagged

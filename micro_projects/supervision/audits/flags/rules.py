@@ -251,8 +251,8 @@ _Price = tuple[str, int, str, int | None]
 
 
 def _list_comparable_prices(project: Project, similar: Sequence[_Price]) -> tuple[list[int], int]:
-    """Return (prices in fen of the similar projects `similar`, percentage of their median from which `project` is flagged as
-    expensive). Prices are scaled to its quantity if enough projects share its unit.
+    """Return (prices in fen of the similar projects `similar`, percentage of their median from which `project` is
+    flagged as expensive). Prices are scaled to its quantity if enough projects share its unit.
     """
     own_code, unit, quantity = project.code, project.unit, project.quantity
     scaled_prices = (

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from sqlalchemy import ColumnElement, case, func, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
 from micro_projects.db.expressions import in_or_below, starts_with

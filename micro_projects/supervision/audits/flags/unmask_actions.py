@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import file
 from micro_projects.community.files.rules import WITHHELD
-from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.queries import secret
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -72,6 +72,6 @@ def _record_unmasking(
         )
     )
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "audit.unmask", audit.ref, now, place=place.id, person=person_id, file=file_id
     )

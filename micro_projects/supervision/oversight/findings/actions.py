@@ -6,17 +6,17 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any
 
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.actions import StoredUpload, attach_file
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.payments import recovery_queries
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project.asked_queries import list_recused_people
+from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -25,12 +25,12 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.findings import (
     addressees,
     escalation_actions,
-    handing_over,
+    review_handover,
     review_queries,
 )
 from micro_projects.supervision.oversight.findings import queries as finding_queries
@@ -105,7 +105,7 @@ def raise_finding(
         page_queries.payment(about.id, payment)
     ref = Subject(about.kind, about.id)
     code = f"{about.code}-F{finding_queries.next_number(about.id)}"
-    subject = journal.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
+    subject = audit_trail.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
     file = attach_file(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
     due = _compute_deadline(severity, deadline, now)
     offices = " ".join(finding_rules.choose_addressees(office, others, about_payment=payment is not None))
@@ -136,7 +136,7 @@ def raise_finding(
     db.session.add(finding)
     db.session.flush()
     _require_staffed(finding, [office, *others], now)
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by, "finding.raise", ref, now, finding=code, severity=severity, raised_as=raised_as
     )
     _announce(by, finding, documents, now)
@@ -146,7 +146,7 @@ def raise_finding(
 def _compute_deadline(severity: str, chosen: date | None, now: datetime) -> datetime:
     """Return the end of the chosen day, or else the default deadline for the severity."""
     if chosen is None:
-        return places.due_after(now, rules.ANSWER_DAYS[severity])
+        return place_queries.due_after(now, rules.ANSWER_DAYS[severity])
     days = (chosen - now.astimezone(ZONE).date()).days
     require(0 < days <= finding_rules.LONGEST_DEADLINE_DAYS, finding_rules.BAD_DEADLINE)
     return midnight(chosen, ZONE, 1)
@@ -161,7 +161,7 @@ def _require_staffed(finding: Finding, offices: Sequence[str], now: datetime) ->
 
 def _announce(by: Actor, finding: Finding, documents: Sequence[StoredUpload], now: datetime) -> None:
     """Publish a new finding with its documents, and notify its addressees and, about money, finance."""
-    code, due, url = finding.code, finding.due_at, handing_over.url(finding)
+    code, due, url = finding.code, finding.due_at, review_handover.url(finding)
     facts = _attach_documents(by, finding, documents, now)
     if finding.amount:
         facts["fen"] = finding.amount.fen
@@ -172,7 +172,7 @@ def _announce(by: Actor, finding: Finding, documents: Sequence[StoredUpload], no
     }
     message = build_message(RAISED[finding.raised_as], about=finding.about_code, finding=code, due=due)
     _disclose(finding, "finding.raised", message, now, finding.text, **facts)
-    oversight_hooks.finding_raised.emit(finding, by, now)
+    oversight_hookspecs.finding_raised.emit(finding, by, now)
     send_notification(
         _find_addressee_ids(finding, now),
         build_message(notifications.RAISED, finding=code, due=due),
@@ -252,7 +252,7 @@ def answer(
     )
     remaining = [takeover for takeover in finding.pending if takeover != office]
     if remaining:
-        journal.write_audit_entry(by, "finding.answer_in_part", finding.ref, now, number=number)
+        audit_trail.write_audit_entry(by, "finding.answer_in_part", finding.ref, now, number=number)
     else:
         apply_transition(finding, FINDING, "answer", by=by, at=now, number=number)
     finding.answers, finding.awaiting = number, " ".join(remaining or finding.offices)
@@ -267,7 +267,7 @@ def answer(
 
 def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any], now: datetime) -> None:
     """Publish the last answer of a round and notify the reviewers."""
-    due = places.due_after(now, rules.REVIEW_DAYS)
+    due = place_queries.due_after(now, rules.REVIEW_DAYS)
     finding.due_at, finding.overdue_at = due, None
     takeover = _build_takeover_params(finding, now)
     message = build_message(TAKEN_OVER if takeover else ANSWERED, finding=finding.code, due=due, **takeover)
@@ -276,9 +276,9 @@ def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any],
         notifications.TAKEN_OVER if takeover else notifications.ANSWERED, finding=finding.code, due=due
     )
     send_notification(
-        review_queries.list_eligible_reviewers(finding, now), notification, handing_over.url(finding), now
+        review_queries.list_eligible_reviewers(finding, now), notification, review_handover.url(finding), now
     )
-    handing_over.ask_for_another(finding, now)
+    review_handover.ask_for_another(finding, now)
     if rules.hold_ends(finding.rounds):
         _lift_payment_hold(by, finding, now)
 
@@ -318,7 +318,7 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     message = build_message(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", message, now, text)
     notification = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
-    send_notification(_find_addressee_ids(finding, now), notification, handing_over.url(finding), now)
+    send_notification(_find_addressee_ids(finding, now), notification, review_handover.url(finding), now)
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
@@ -348,7 +348,7 @@ def _record_review(by: Actor, finding: Finding, act: str, text: str, now: dateti
     db.session.flush()
     if settled:
         notification = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
-        send_notification(_find_addressee_ids(finding, now), notification, handing_over.url(finding), now)
+        send_notification(_find_addressee_ids(finding, now), notification, review_handover.url(finding), now)
         _lift_payment_hold(by, finding, now)
 
 
@@ -383,7 +383,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
         PaymentHold(finding_id=finding.id, project_id=finding.about_id, by_id=by.id, at=now, lifted_at=None)
     )
     db.session.flush()
-    journal.write_audit_entry(by, "finding.hold", finding.ref, now, project=finding.about_code)
+    audit_trail.write_audit_entry(by, "finding.hold", finding.ref, now, project=finding.about_code)
     message = build_message(HELD, finding=finding.code, about=finding.about_code)
     _disclose(finding, "finding.hold", message, now)
 
@@ -394,7 +394,7 @@ def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
     if hold is None or hold.lifted_at is not None:
         return
     hold.lifted_at = now
-    journal.write_audit_entry(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
+    audit_trail.write_audit_entry(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
     message = build_message(LIFTED, finding=finding.code, about=finding.about_code)
     _disclose(finding, "finding.hold_lifted", message, now)
 
@@ -411,7 +411,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
         if finding.due_at != due:  # recused reviewers were replaced and the deadline reset
             return
     finding.overdue_at = now
-    journal.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
+    audit_trail.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
     takeover = _build_takeover_params(finding, now) if finding.state == "answered" else {}
     message = build_message(
         LATE_TAKEN_OVER if takeover else LATE[finding.state],
@@ -429,7 +429,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     escalation_actions.start_escalation(finding, now)
     if finding.state == "answered":
         _lift_payment_hold(by, finding, now)
-        handing_over.ask_for_another(finding, now)
+        review_handover.ask_for_another(finding, now)
 
 
 def _find_addressee_ids(finding: Finding, now: datetime) -> set[int]:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.oversight.findings import addressees, handing_over, review_queries, rules
+from micro_projects.supervision.oversight.findings import addressees, review_handover, review_queries, rules
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -21,15 +21,15 @@ TO_DISTRICT = N_("发现事项%(finding)s已经逾期%(n)d天，已提请区里�
 
 def start_escalation(finding: Finding, now: datetime) -> None:
     """Notify the sub-district of a finding that has just become overdue."""
-    finding.escalate_at = places.due_after(now, rules.ESCALATION_DAYS)
+    finding.escalate_at = place_queries.due_after(now, rules.ESCALATION_DAYS)
     _notify(finding, TO_SUBDISTRICT, ["officer"], now)
 
 
 def escalate_finding(by: Actor, finding: Finding, now: datetime) -> None:
     """Notify the district of a finding that is still overdue, and schedule the next reminder."""
     permit(by, "finding.escalate", finding.place_id, finding.path)
-    finding.escalate_at = places.due_after(now, rules.REMINDER_DAYS)
-    journal.write_audit_entry(by, "finding.escalate", finding.ref, now, state=finding.state)
+    finding.escalate_at = place_queries.due_after(now, rules.REMINDER_DAYS)
+    audit_trail.write_audit_entry(by, "finding.escalate", finding.ref, now, state=finding.state)
     _notify(finding, TO_DISTRICT, rules.SUPERIORS, now)
 
 
@@ -41,7 +41,7 @@ def _notify(finding: Finding, text: str, superiors: Sequence[str], now: datetime
     send_notification(
         people | review_queries.list_eligible_reviewers(finding, now),
         message,
-        handing_over.url(finding),
+        review_handover.url(finding),
         now,
         at_once=True,
     )

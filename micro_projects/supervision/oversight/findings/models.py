@@ -5,9 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
@@ -37,7 +37,7 @@ class Finding(IsSubject, HasState, Base):
     severity: Mapped[str]
     text: Mapped[str] = mapped_column()
     told: Mapped[str] = column_property(
-        telling.redact_column(text, about_kind, about_id, "finding.", "words"), deferred=True
+        redacted_columns.redact_column(text, about_kind, about_id, "finding.", "words"), deferred=True
     )
     """The text for display, with redaction applied."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))

@@ -19,14 +19,14 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import undefer
 
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
@@ -175,7 +175,7 @@ def list_responses(finding_id: int) -> list[FindingResponse]:
 @built_once
 def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
     """Build the query for a finding's answers or reviews (`model`), with author name and redacted text."""
-    redacted_text = telling.redact_column(
+    redacted_text = redacted_columns.redact_column(
         model.text, Finding.about_kind, Finding.about_id, "finding.", "words"
     )
     return (

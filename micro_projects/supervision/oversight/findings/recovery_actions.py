@@ -6,22 +6,22 @@ from datetime import datetime
 
 from sqlalchemy import select
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds import project_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE, bank_reference
-from micro_projects.execution.payments import recovery_queries as recoveries
-from micro_projects.execution.payments.recovery_models import Recovery
-from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.payments import recovery_queries as payment_recovery_queries
+from micro_projects.execution.payments.models import Recovery
+from micro_projects.execution.procurement.conflict_queries import require_untied
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.supervision.oversight.findings import handing_over, review_queries, rules
+from micro_projects.supervision.oversight.findings import review_handover, review_queries, rules
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -34,18 +34,18 @@ def record_recovery(
 ) -> None:
     """Post one bank receipt back to the project's sources. Contracts are numbered from 1 in order of signing."""
     permit(by, "finding.record_recovery", finding.place_id, finding.path)
-    contracts = projects.contracts(finding.about_id)
+    contracts = project_queries.contracts(finding.about_id)
     require(1 <= contract_number <= len(contracts) and not finding.dropped, rules.NOT_RECOVERABLE)
     contract, receipt = contracts[contract_number - 1], bank_reference(reference)
     require_untied(by.id, contract.contractor_id, now)
     _check_receipt(finding, contract, amount, receipt)
 
-    project = projects.by_id(finding.about_id).subject
+    project = project_queries.by_id(finding.about_id).subject
     assert project.cycle_id is not None
-    number = ledger.next_number(project.cycle_id)
+    number = funds_queries.next_number(project.cycle_id)
     message = build_message(RECOVERED, code=project.code, finding=finding.code, amount=amount)
     facts = {"contract": contract_number, "finding": finding.code, "reference": reference}
-    funds.reclaim(by, project, amount, message, now, facts)
+    project_actions.reclaim(by, project, amount, message, now, facts)
     first = select(Posting.id).where(Posting.cycle_id == project.cycle_id, Posting.number == number)
     db.session.add(
         Recovery(
@@ -57,9 +57,11 @@ def record_recovery(
         )
     )
     db.session.flush()
-    journal.write_audit_entry(by, "finding.record_recovery", finding.ref, now, posting=number, fen=amount.fen)
+    audit_trail.write_audit_entry(
+        by, "finding.record_recovery", finding.ref, now, posting=number, fen=amount.fen
+    )
     send_notification(
-        review_queries.list_eligible_reviewers(finding, now), message, handing_over.url(finding), now
+        review_queries.list_eligible_reviewers(finding, now), message, review_handover.url(finding), now
     )
 
 
@@ -67,9 +69,9 @@ def _check_receipt(finding: Finding, contract: Contract, amount: Money, receipt:
     """Raise `Refused` for a repeated receipt, or an amount beyond the finding's or what the contractor was paid."""
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(receipt, rules.NO_RECEIPT)
-    require(not recoveries.is_recorded(contract.id, amount, receipt), rules.RECEIPT_RECORDED)
+    require(not payment_recovery_queries.is_recorded(contract.id, amount, receipt), rules.RECEIPT_RECORDED)
     if finding.amount:
-        outstanding = finding.amount - recoveries.sum_for_finding(finding.id)
+        outstanding = finding.amount - payment_recovery_queries.sum_for_finding(finding.id)
         require(amount <= outstanding, rules.ABOVE_FINDING, amount=outstanding)
-    recoverable = recoveries.compute_recoverable(contract)
+    recoverable = payment_recovery_queries.compute_recoverable(contract)
     require(amount <= recoverable, rules.ABOVE_PAID, amount=recoverable)

@@ -9,14 +9,14 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, Select, and_, case, exists, or_, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.independence import HANDLES
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.project.asked_queries import has_interest, list_recused_people
+from micro_projects.execution.project.hook_queries import has_interest, list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, Supervisor

@@ -10,17 +10,17 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.queries import by_ids
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.payments import recovery_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import forms, queries, rules
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.findings import (
     actions,
@@ -28,7 +28,7 @@ from micro_projects.supervision.oversight.findings import (
     recovery_actions,
     review_queries,
 )
-from micro_projects.supervision.oversight.findings import queries as findings
+from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
@@ -52,7 +52,7 @@ def name_addressees(offices: list[str]) -> str:
 @allow("finding.raise")
 def raise_form(kind: str, code: str) -> Any:
     """Show the form for raising a finding about a subject."""
-    subject = findings.get_subject(kind, code)
+    subject = finding_queries.get_subject(kind, code)
     return _raise_page(subject, _raise_form(subject))
 
 
@@ -74,7 +74,7 @@ def _raise_form(subject: SubjectRow) -> forms.Raise:
 
 def _has_hold_left(project_id: int) -> bool:
     """Return whether the current user may place another payment hold on the project."""
-    return findings.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
+    return finding_queries.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
 
 
 def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
@@ -93,12 +93,12 @@ def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None 
 @allow("finding.raise")
 def raise_finding(kind: str, code: str) -> Any:
     """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
-    subject = findings.get_subject(kind, code)
+    subject = finding_queries.get_subject(kind, code)
     form = _raise_form(subject)
     return handle_form(
         form,
         lambda at: _create_finding(subject, form, at).code,
-        lambda refused: _raise_page(findings.get_subject(kind, code), form, refused),
+        lambda refused: _raise_page(finding_queries.get_subject(kind, code), form, refused),
         lambda made_code: url_for("oversight.finding", code=made_code),
         within=publish,
     )
@@ -135,7 +135,7 @@ def _create_finding(subject: SubjectRow, form: forms.Raise, at: datetime) -> Fin
 @allow("oversight.read")
 def finding(code: str) -> Any:
     """Show a finding with its answers and reviews."""
-    return _render_finding(findings.finding(code))
+    return _render_finding(finding_queries.finding(code))
 
 
 def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
@@ -144,8 +144,8 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
     `form` and `refused` redisplay a failed submission.
     """
     actor = get_actor_or_none()
-    answers = findings.list_answers(finding.id)
-    reviews = findings.list_reviews(finding.id)
+    answers = finding_queries.list_answers(finding.id)
+    reviews = finding_queries.list_reviews(finding.id)
     recoveries = recovery_queries.list_recoveries(finding.id)
     recovered = Money.sum(amount for amount, _posting, stands in recoveries if stands)
     record_version(finding.rounds)
@@ -165,13 +165,13 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
         described=_describe_subject(finding.about_kind, finding.about_id, finding.about_code),
         by=names([finding.raised_by]).get(finding.raised_by, ""),
         history=sorted([*answers, *reviews], key=lambda row: row[0].number),
-        attachments=findings.list_attachments(finding.id),
+        attachments=finding_queries.list_attachments(finding.id),
         recoveries=recoveries,
         recovered=recovered,
         recovery_form=_build_recovery_form(finding, recovered, form),
         recovery_failed=isinstance(form, forms.RecoveryForm),
         files=by_ids([finding.file_id, *(row[0].file_id for row in answers)]),
-        hold=findings.hold_of(finding.id) if finding.state != "closed" else None,
+        hold=finding_queries.hold_of(finding.id) if finding.state != "closed" else None,
         answer_form=_build_answer_form(finding, form),
         review_form=_get_submitted_or_blank_form(form, forms.Review)
         if review and finding.state == "answered"
@@ -282,17 +282,17 @@ def drop(code: str) -> Any:
 def hold(code: str) -> Any:
     """Hold the project's next payment on this finding and redirect to it."""
     with publish() as at:
-        actions.hold_payments(get_actor(), findings.finding(code), at)
+        actions.hold_payments(get_actor(), finding_queries.finding(code), at)
     return redirect(url_for("oversight.finding", code=code), 303)
 
 
 def _handle_finding_form(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
     """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
-    finding = findings.finding(code)
+    finding = finding_queries.finding(code)
     return handle_form(
         form,
         lambda at: write(finding, at),
-        lambda refused: _render_finding(findings.finding(code), form=form, refused=refused),
+        lambda refused: _render_finding(finding_queries.finding(code), form=form, refused=refused),
         url_for("oversight.finding", code=code),
         within=publish,
     )
@@ -302,14 +302,14 @@ def _handle_finding_form(code: str, form: Any, write: Callable[[Finding, datetim
 @allow("oversight.read")
 def place(place: str) -> Any:
     """Show an area's findings and its public unmasking count."""
-    where = places.place(place)
-    rows = findings.below(where.path, paging.SIZE + 1, after=paging.after_id())
+    where = place_queries.place(place)
+    rows = finding_queries.below(where.path, paging.SIZE + 1, after=paging.after_id())
     return render_template(
         "supervision/oversight/place.html",
         place=where,
         page=paging.page(rows, lambda row: row[0].id),
         after=paging.after(),
-        unmasked=oversight_hooks.count_unmaskings(where.path),
+        unmasked=oversight_hookspecs.count_unmaskings(where.path),
         now=now(),
         rules=rules,
         states=FINDING_STATES,
@@ -319,9 +319,9 @@ def place(place: str) -> Any:
 
 def _describe_subject(kind: str, subject_id: int, code: str) -> SubjectLink:
     """Return a subject's title and URL, falling back to its code without a link."""
-    if not letter_hooks.describe_subjects.is_implemented(kind):
+    if not inbox_hookspecs.describe_subjects.is_implemented(kind):
         return SubjectLink(code, "")
-    description: SubjectLink = letter_hooks.describe_subjects(kind, [subject_id]).get(
+    description: SubjectLink = inbox_hookspecs.describe_subjects(kind, [subject_id]).get(
         subject_id, SubjectLink(code, "")
     )
     return description

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime
 
-from micro_projects.community.journal.models import IsSubject
+from micro_projects.community.audit_trail.models import IsSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import PhoneEntry
-from micro_projects.supervision.oversight.phone import queries as phone_queries
+from micro_projects.supervision.oversight.phone import queries
 from micro_projects.web.access import permit
 
 
@@ -29,7 +29,7 @@ def store_entry_once(
     `write` returns the ids of the new site visit, milestone check and service request entry; exactly one is set.
     """
     permit(by, "supervision.tasks", project.place_id, project.path)
-    existing_url = phone_queries.address_of(key, by.id)
+    existing_url = queries.address_of(key, by.id)
     if existing_url:
         return existing_url
     require(db.session.get(PhoneEntry, key) is None, rules.NOT_FROM_PHONE)  # the key belongs to another user
@@ -45,4 +45,4 @@ def store_entry_once(
     )
     db.session.add(entry)
     db.session.flush()
-    return phone_queries.address_of(key, by.id)
+    return queries.address_of(key, by.id)

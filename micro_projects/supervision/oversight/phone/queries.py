@@ -9,15 +9,15 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import undefer
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
-from micro_projects.execution.project.asked_queries import has_interest
+from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import (
@@ -49,7 +49,7 @@ def address_of(key: str, person_id: int) -> str:
     if ended is not None:  # the milestone number now belongs to the next contractor
         return f"/projects/{project}"
     if turn is not None:
-        return str(oversight_hooks.get_service_request_url(turn))
+        return str(oversight_hookspecs.get_service_request_url(turn))
     return f"/inspections/{visit}" if visit else f"/projects/{project}/milestones/{number}"
 
 

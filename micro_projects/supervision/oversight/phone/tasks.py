@@ -11,7 +11,7 @@ from micro_projects.execution.project.rules import REPORTED, WAITS
 from micro_projects.kernel.clock import midnight
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.hookspecs import Task
-from micro_projects.supervision.oversight.phone import queries as phone_queries
+from micro_projects.supervision.oversight.phone import queries
 from micro_projects.supervision.oversight.phone.queries import PendingTask, SupervisedProject
 from micro_projects.web.formatting import ZONE
 
@@ -46,7 +46,7 @@ def _list_pending_tasks(person_id: int, serving: Mapping[int, SupervisedProject]
         return []
     return [
         _build_pending_task(serving[turn.project_id], turn)
-        for turn in phone_queries.turns(list(serving), person_id)
+        for turn in queries.turns(list(serving), person_id)
     ]
 
 
@@ -107,7 +107,7 @@ def _list_review_tasks(person_id: int) -> list[Task]:
             True,
             False,
         )
-        for finding in phone_queries.answered(person_id)
+        for finding in queries.answered(person_id)
     ]
 
 

@@ -10,18 +10,17 @@ from flask_wtf.csrf import generate_csrf
 
 from micro_projects.community.people.queries import vault
 from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones import queries as evidence_queries
-from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import attach_project_file
+from micro_projects.execution.milestones import queries as milestone_queries
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.form_handling import attach_project_file
 from micro_projects.execution.project.forms import Inspect
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
-from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.supervision.oversight.phone import tasks
-from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, handle_submission
-from micro_projects.supervision.oversight.visits import actions as inspection_actions
+from micro_projects.supervision.oversight.phone import queries, tasks
+from micro_projects.supervision.oversight.phone.submissions import Ids, for_phone, handle_submission
+from micro_projects.supervision.oversight.visits import actions as visit_actions
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import NOT_FOUND
@@ -51,10 +50,10 @@ They import each other by unversioned names, so browsers must revalidate them.
 @allow("supervision.tasks")
 def tasks_page() -> Any:
     """Show the current user's field tasks, from supervision and other packages."""
-    own, at = phone_queries.list_supervised_projects(get_actor().id), now()
+    own, at = queries.list_supervised_projects(get_actor().id), now()
     others = [
         task
-        for hook_tasks in oversight_hooks.collect_phone_tasks.emit(get_actor(), at)
+        for hook_tasks in oversight_hookspecs.collect_phone_tasks.emit(get_actor(), at)
         for task in hook_tasks
     ]
     all_tasks = tasks.in_order([*tasks.today(get_actor().id, own), *others])
@@ -94,10 +93,10 @@ def script(name: str) -> Any:
 @allow("inspection.record")
 def phone_visit(code: str) -> Any:
     """Show the offline-capable site visit form to a serving supervisor."""
-    project = projects.project(code)
-    inspection_actions.require_serving(get_actor(), project)
+    project = project_queries.project(code)
+    visit_actions.require_serving(get_actor(), project)
     form = forms.Visit(visited_on=now().astimezone(ZONE).date())
-    sentence = for_phone(inspection_actions.VISITED, code=code, title=project.title)
+    sentence = for_phone(visit_actions.VISITED, code=code, title=project.title)
     return render_template(
         "supervision/oversight/visit_form.html",
         project=project,
@@ -112,12 +111,12 @@ def phone_visit(code: str) -> Any:
 @allow("supervision.tasks")
 def send_visit(code: str) -> Any:
     """Store a site visit submitted from a phone, idempotently, and respond with JSON."""
-    project, form = projects.project(code), forms.Visit()
+    project, form = project_queries.project(code), forms.Visit()
 
     def write(at: datetime) -> Ids:
         """Record the submitted site visit and return (its id, None)."""
         values = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
-        return inspection_actions.record(get_actor(), project, *values, at).id, None
+        return visit_actions.record(get_actor(), project, *values, at).id, None
 
     return handle_submission(project, form, write)
 
@@ -126,15 +125,15 @@ def send_visit(code: str) -> Any:
 @allow("inspection.record")
 def phone_check(code: str, number: int) -> Any:
     """Show the offline-capable milestone inspection form with the contractor's evidence."""
-    project = projects.project(code)
-    inspection_actions.require_serving(get_actor(), project)
-    milestone = projects.milestone(project.id, number)
-    record_version(evidence_queries.count_submissions(milestone.id))
+    project = project_queries.project(code)
+    visit_actions.require_serving(get_actor(), project)
+    milestone = project_queries.milestone(project.id, number)
+    record_version(milestone_queries.count_submissions(milestone.id))
     return render_template(
         "supervision/oversight/check_form.html",
         project=project,
         milestone=milestone,
-        shown=evidence_queries.history(milestone.id),
+        shown=milestone_queries.history(milestone.id),
         form=Inspect(),
         sentence=for_phone(
             milestone_actions.NOT_PASSED, code=code, title=project.title, milestone=milestone.title
@@ -147,17 +146,17 @@ def phone_check(code: str, number: int) -> Any:
 @allow("supervision.tasks")
 def send_check(code: str, number: int) -> Any:
     """Store a milestone inspection submitted from a phone, idempotently, and respond with JSON."""
-    project, form = projects.project(code), Inspect()
-    milestone = projects.milestone(project.id, number)
+    project, form = project_queries.project(code), Inspect()
+    milestone = project_queries.milestone(project.id, number)
 
     def write(at: datetime) -> Ids:
         """Record the milestone inspection, unless the evidence has changed since the form was shown, and return
         (None, its id).
         """
-        require_unchanged(evidence_queries.count_submissions(milestone.id))
+        require_unchanged(milestone_queries.count_submissions(milestone.id))
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         values = (form.passed.data == "yes", form.text.data or "", at, photo)
         milestone_actions.inspect(get_actor(), project, milestone, *values, untrue=form.untrue.data)
-        return None, phone_queries.newest_check(milestone.id, get_actor().id)
+        return None, queries.newest_check(milestone.id, get_actor().id)
 
     return handle_submission(project, form, write)

@@ -6,19 +6,19 @@ from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from datetime import date, datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.letters.actions import batch_notifications, send_notification
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.inbox.actions import batch_notifications, send_notification
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.community.places import queries as places
+from micro_projects.community.places import queries as place_queries
 from micro_projects.db import bulk
-from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.execution.procurement.tie_queries import tied_to_winner
-from micro_projects.execution.project.asked_queries import list_recused_people
+from micro_projects.disclosure.log.writer import disclose_about
+from micro_projects.execution.procurement.conflict_queries import tied_to_winner
+from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_RUNNING
@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import notifications, queries, rules
-from micro_projects.supervision.oversight.findings import handing_over
+from micro_projects.supervision.oversight.findings import review_handover
 from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
@@ -66,7 +66,7 @@ def prepare_lot(
     require(sum(seat.state == "serving" for seat in seats) < rules.SEATS, rules.NO_SEAT)
     tiers = _collect_candidates(project, {seat.person_id for seat in seats}, call.load, now)
     require(tiers, rules.NOBODY)
-    draw = lots.prepare(
+    draw = random_draws.prepare(
         by, queries.PURPOSE, project.subject, sorted(tiers), number_source, number_due_at, now
     )
     grid = seat_queries.grid_of(project)
@@ -115,7 +115,7 @@ def _disclose_population(
         neighbours=tiers.count("neighbour"),
     )
     # Codes are unique to this draw and known only to their owners.
-    by_code = {place.code: candidates[place.member_id] for place in notices.draw_entrants(draw.id)}
+    by_code = {place.code: candidates[place.member_id] for place in log_queries.draw_entrants(draw.id)}
     facts = {
         "grid": grid or None,
         "households": {code: candidate.household for code, candidate in by_code.items()},
@@ -151,7 +151,7 @@ def seat_drawn_supervisors(lot: RandomDraw, members: Sequence[int], by: Actor, n
         for rank, person_id in enumerate(order, first)
     ]
     bulk.insert_rows(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
-    with handing_over.hand_over_reviews(project.id, now):
+    with review_handover.hand_over_reviews(project.id, now):
         _fill_vacant_seats(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
     others = set(members) - queries.serving(project.id)
@@ -198,7 +198,7 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
     last = queries.serving(project.id) == {seat.person_id}  # hand over only when the last one leaves
-    with handing_over.hand_over_reviews(project.id, now) if last else nullcontext():
+    with review_handover.hand_over_reviews(project.id, now) if last else nullcontext():
         _end_seat(by, seat, "finished", now)
 
 
@@ -213,7 +213,7 @@ def _replace_supervisors(
     by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime
 ) -> None:
     """End these seats for `reason`, fill them from the reserve, hand over pending reviews and publish the change."""
-    with handing_over.hand_over_reviews(project.id, now):
+    with review_handover.hand_over_reviews(project.id, now):
         for seat in seats:
             _end_seat(by, seat, reason, now)
         seated = _fill_vacant_seats(by, project, now)
@@ -248,7 +248,7 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     if len(serving) + len(chosen) >= rules.SEATS:
         call.lot_due_at = call.overdue_at = None
     elif all(draw.drawn_at for draw in queries.lots(project.id)):
-        call.lot_due_at, call.overdue_at = places.due_after(now, rules.LOT_DAYS), None
+        call.lot_due_at, call.overdue_at = place_queries.due_after(now, rules.LOT_DAYS), None
     return len(chosen)
 
 
@@ -288,7 +288,7 @@ def _end_seat(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
     if seat.holding_id is not None:
         holding = db.session.get_one(RoleHolding, seat.holding_id)
         holding.until_on = min(holding.until_on or date.max, max(_today(now), holding.from_on))
-        journal.write_audit_entry(
+        audit_trail.write_audit_entry(
             by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=holding.place_id
         )
 

@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.proposals.points import queries as point_queries
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.queries import PURPOSE
 from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCandidate
@@ -32,7 +32,7 @@ class Home(NamedTuple):
 
 def grid_of(project: Project) -> str:
     """Return the code of the project's grid; empty if its proposal is not on the map."""
-    point = point_queries.newest(project.proposal_id or 0)
+    point = location_queries.newest(project.proposal_id or 0)
     return point.grid if point else ""
 
 

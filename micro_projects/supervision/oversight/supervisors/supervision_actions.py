@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters.actions import add_followers
-from micro_projects.community.places import queries as places
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.inbox.actions import add_followers
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -33,7 +33,7 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
     """Open and publish a funded project's call for supervisors, and subscribe its proposal's backers to the
     project.
     """
-    calendar = places.calendar()
+    calendar = place_queries.calendar()
     until = add_working_days(now, rules.CONSENT_DAYS, calendar)
     db.session.add(
         Supervision(
@@ -46,7 +46,7 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
         )
     )
     db.session.flush()
-    journal.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
+    audit_trail.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
     if project.proposal_id and project.author_id:
         add_followers(
             notifications.list_initial_followers(project.proposal_id, project.author_id), project.ref, now
@@ -76,7 +76,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
         db.session.add(Consent(project_id=project.id, person_id=by.id, at=now, withdrawn_at=None))
     else:
         row.at, row.withdrawn_at = now, None
-    journal.write_audit_entry(by, "supervision.consent", project.ref, now)
+    audit_trail.write_audit_entry(by, "supervision.consent", project.ref, now)
 
 
 def withdraw(by: Actor, project: Project, now: datetime) -> None:
@@ -90,15 +90,15 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
     require(row is not None, rules.NOT_IN)
     assert row is not None
     row.withdrawn_at = now
-    journal.write_audit_entry(by, "supervision.withdraw", project.ref, now)
+    audit_trail.write_audit_entry(by, "supervision.withdraw", project.ref, now)
 
 
 def interested(project: Project) -> set[int]:
     """Return the ids of people with a conflict of interest in the project or its proposal."""
     person_ids: set[int] = {project.author_id} if project.author_id else set()
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
-        if subject_id and journal_hooks.find_interested_people.is_implemented(kind):
-            person_ids |= journal_hooks.find_interested_people(kind, subject_id)
+        if subject_id and audit_trail_hookspecs.find_interested_people.is_implemented(kind):
+            person_ids |= audit_trail_hookspecs.find_interested_people(kind, subject_id)
     return person_ids
 
 
@@ -114,7 +114,7 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
     project = db.session.get_one(Project, call.project_id)
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
-    journal.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
+    audit_trail.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
     message = build_message(NOBODY if nobody else LATE, **build_message_params(project), due=due)
     disclose_about(project, "supervision.overdue", message, at=now)
 

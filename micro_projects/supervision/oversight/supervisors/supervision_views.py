@@ -7,9 +7,9 @@ from typing import Any
 
 from flask import redirect, render_template, url_for
 
-from micro_projects.community.letters.queries import follows
+from micro_projects.community.inbox.queries import follows
 from micro_projects.community.people.queries import names
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.actions import announce_date, can_purchase
@@ -19,10 +19,9 @@ from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES, SEAT_STATES
 from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
-from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
-from micro_projects.supervision.oversight.visits import actions as inspection_actions
-from micro_projects.supervision.oversight.visits import guide_words, report_queries
+from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries, supervision_actions
+from micro_projects.supervision.oversight.visits import actions as visit_actions
+from micro_projects.supervision.oversight.visits import guide_texts, report_queries
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -37,7 +36,7 @@ from micro_projects.web.transactions import begin_write
 @allow("oversight.read")
 def project(code: str) -> Any:
     """Show a project's supervisors, site visits, findings and reports."""
-    project = projects.project(code)
+    project = project_queries.project(code)
     seats, after = queries.seats_shown(project.id), paging.after_id()
     return render_template(
         "supervision/oversight/supervisors/project.html",
@@ -81,7 +80,7 @@ def _get_viewer_flags(project: Project, seats: Any) -> dict[str, bool]:
 @allow("oversight.read")
 def call(code: str) -> Any:
     """Show a project's call for supervisors with the application form."""
-    return _render_call(projects.project(code), forms.Consent())
+    return _render_call(project_queries.project(code), forms.Consent())
 
 
 def _render_call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
@@ -98,7 +97,7 @@ def _render_call(project: Project, form: forms.Consent, refused: Refused | None 
         extra=format_refusal_lines(refused),
         now=now(),
         seats=rules.SEATS,
-        hours=guide_words.HOURS,
+        hours=guide_texts.HOURS,
     )
 
 
@@ -115,18 +114,18 @@ def _get_ineligibility_reason(project: Project, load: int) -> str:
         return "handles"
     if "supervisor" in actor.roles and seat_queries.find_at_capacity([actor.id], load):
         return "full"
-    return "interested" if actor.id in actions.related(project) else ""
+    return "interested" if actor.id in supervision_actions.related(project) else ""
 
 
 @bp.post("/projects/<code>/supervise")
 @allow("supervision.consent")
 def consent(code: str) -> Any:
     """Process the current user's application to supervise the project."""
-    project, form = projects.project(code), forms.Consent()
+    project, form = project_queries.project(code), forms.Consent()
     return handle_form(
         form,
-        lambda at: actions.consent(get_actor(), project, at),
-        lambda refused: _render_call(projects.project(code), form, refused),
+        lambda at: supervision_actions.consent(get_actor(), project, at),
+        lambda refused: _render_call(project_queries.project(code), form, refused),
         url_for("oversight.call", code=code),
         within=begin_write,
     )
@@ -137,7 +136,7 @@ def consent(code: str) -> Any:
 def withdraw(code: str) -> Any:
     """Withdraw the current user's application to supervise the project."""
     with begin_write() as at:
-        actions.withdraw(get_actor(), projects.project(code), at)
+        supervision_actions.withdraw(get_actor(), project_queries.project(code), at)
     return redirect(url_for("oversight.call", code=code), 303)
 
 
@@ -145,7 +144,7 @@ def withdraw(code: str) -> Any:
 @allow("supervision.prepare_lot")
 def lot(code: str) -> Any:
     """Show or process the form that prepares a supervisor draw by naming its public number."""
-    project, form = projects.project(code), forms.PrepareLot()
+    project, form = project_queries.project(code), forms.PrepareLot()
     permit(get_actor(), "supervision.prepare_lot", project.place_id, project.path)
 
     def prepare(at: datetime) -> str:
@@ -177,7 +176,7 @@ def lot(code: str) -> Any:
 def leave(code: str) -> Any:
     """Resign the current user as the project's supervisor."""
     with publish() as at:
-        seat_actions.leave(get_actor(), projects.project(code), at)
+        seat_actions.leave(get_actor(), project_queries.project(code), at)
     return redirect(url_for("oversight.project", code=code), 303)
 
 
@@ -204,13 +203,13 @@ def _visit_page(project: Project, form: forms.Visit, refused: Refused | None = N
 @allow("inspection.record")
 def record_visit(code: str) -> Any:
     """Store a site visit submitted as an ordinary form. Photos are decoded before the write transaction."""
-    project, form = projects.project(code), forms.Visit()
+    project, form = project_queries.project(code), forms.Visit()
     return handle_form(
         form,
-        lambda at: inspection_actions.record(
+        lambda at: visit_actions.record(
             get_actor(), project, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
         ),
-        lambda refused: _visit_page(projects.project(code), form, refused),
+        lambda refused: _visit_page(project_queries.project(code), form, refused),
         lambda inspection: url_for("oversight.visit", code=inspection.code),
         within=publish,
     )
@@ -226,7 +225,7 @@ def visit(code: str) -> Any:
         "supervision/oversight/supervisors/visit.html",
         visit=inspection,
         phone=phone_queries.of_visit(inspection.id),
-        project=projects.by_id(inspection.project_id),
+        project=project_queries.by_id(inspection.project_id),
         by=names([inspection.by_id]).get(inspection.by_id, ""),
         items=queries.items(inspection.id),
         photos=queries.photos(inspection.id),

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.files.models import File
-from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -76,7 +76,7 @@ def record(
     ]
     db.session.add_all(InspectionPhoto(inspection_id=visit.id, file_id=file.id) for file in files)
     db.session.flush()
-    journal.write_audit_entry(
+    audit_trail.write_audit_entry(
         by,
         "inspection.record",
         project.ref,

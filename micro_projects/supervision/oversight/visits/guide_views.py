@@ -7,14 +7,14 @@ from typing import Any
 from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.people import queries as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.visits import guide_words, report_actions, report_queries
+from micro_projects.supervision.oversight.visits import guide_texts, report_actions, report_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -32,7 +32,7 @@ ASKED = ("worker", "officer")
 @allow("oversight.read")
 def guide(code: str) -> Any:
     """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
-    project, actor = projects.project(code), get_actor_or_none()
+    project, actor = project_queries.project(code), get_actor_or_none()
     seats = queries.seats(project.id) if actor else []
     own_seat = next(
         (seat for seat in seats if actor and seat.person_id == actor.id and seat.state == "serving"), None
@@ -40,7 +40,7 @@ def guide(code: str) -> Any:
     return render_template(
         "supervision/oversight/guide.html",
         project=project,
-        words=guide_words,
+        words=guide_texts,
         who=_list_contacts(project),
         mine=own_seat,
     )
@@ -48,7 +48,7 @@ def guide(code: str) -> Any:
 
 def _list_contacts(project: Project) -> list[tuple[str, str]]:
     """Return (role label, holders' names) for the staff whom the project's supervisors can contact."""
-    holders = people.holders(project.path, now(), ASKED)
+    holders = people_queries.holders(project.path, now(), ASKED)
     return [
         (_(ROLES[role]), _("、").join(holder.name for holder in holders if holder.role == role))
         for role in ASKED
@@ -60,7 +60,7 @@ def _list_contacts(project: Project) -> list[tuple[str, str]]:
 def read_guide(code: str) -> Any:
     """Record that the supervisor has read the guide and redirect to their tasks."""
     with begin_write() as at:
-        report_actions.confirm_read(get_actor(), projects.project(code), at)
+        report_actions.confirm_read(get_actor(), project_queries.project(code), at)
     return redirect(url_for("oversight.tasks_page"), 303)
 
 
@@ -83,9 +83,9 @@ def _build_guide_document(code: str, *, large: bool) -> Document:
     page = page_queries.load_project_page(code)
     project = page.project
     parts = (
-        (_("查看要点"), guide_words.LOOK_AT[project.kind]),
-        (_("您可以"), guide_words.MAY),
-        (_("请不要"), guide_words.NOT),
+        (_("查看要点"), guide_texts.LOOK_AT[project.kind]),
+        (_("您可以"), guide_texts.MAY),
+        (_("请不要"), guide_texts.NOT),
     )
     pieces = [
         documents.facts([(_("项目"), f"{project.code} {project.title}"), (_("地点"), project.location)])
@@ -100,7 +100,7 @@ def _build_guide_document(code: str, *, large: bool) -> Document:
 @allow("supervision.report")
 def report_form(code: str) -> Any:
     """Show or process the form for a supervisor's final report."""
-    project, form = projects.project(code), forms.Report()
+    project, form = project_queries.project(code), forms.Report()
     report_queries.seat(project.id, get_actor().id)
     return handle_form(
         form,

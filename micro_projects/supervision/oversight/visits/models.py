@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -26,7 +26,7 @@ class Inspection(Base):
     visited_on: Mapped[date]
     text: Mapped[str] = mapped_column()
     told: Mapped[str] = column_property(
-        telling.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
+        redacted_columns.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
     )
     """The text for display, with redaction applied."""
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send_notification
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -27,7 +27,7 @@ def confirm_read(by: Actor, project: Project, now: datetime) -> None:
     seat = queries.seat_of(project.id, by.id)
     if seat.read_at is None:
         seat.read_at = now
-        journal.write_audit_entry(by, "supervision.read_guide", project.ref, now)
+        audit_trail.write_audit_entry(by, "supervision.read_guide", project.ref, now)
 
 
 def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now: datetime) -> None:
@@ -43,7 +43,7 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
     require(all(sections.values()), rules.SAYS_NOTHING)
     db.session.add(SupervisorReport(supervisor_id=seat.id, at=now, **sections))
     db.session.flush()
-    journal.write_audit_entry(by, "supervision.report", project.ref, now)
+    audit_trail.write_audit_entry(by, "supervision.report", project.ref, now)
     visits = report_queries.visits_by(project.id, by.id)
     disclose_about(
         project,
@@ -65,7 +65,7 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
         seat.asked_at = now
     else:
         seat.reminded_at = now
-    journal.write_audit_entry(by, "supervision.ask_report", project.ref, now, seat=seat.id)
+    audit_trail.write_audit_entry(by, "supervision.ask_report", project.ref, now, seat=seat.id)
     send_notification(
         [seat.person_id],
         build_message(text, **build_message_params(project)),

@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, column, selec
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
-from micro_projects.disclosure.redactions import telling
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
@@ -17,7 +17,7 @@ def _redact_report_part(text: Any, part: str, supervisor_id: Any, at: Any) -> Co
     project_id = (
         select(seat.c.project_id).where(seat.c.id == supervisor_id).correlate_except(seat).scalar_subquery()
     )
-    return telling.redact_column(text, "project", project_id, "supervision.report", part, at=at)
+    return redacted_columns.redact_column(text, "project", project_id, "supervision.report", part, at=at)
 
 
 class SupervisorReport(Base):

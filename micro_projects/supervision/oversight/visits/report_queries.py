@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Exists, Select, exists, func, literal, or_, select
 
-from micro_projects.community.journal.queries import LATELY
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.audit_trail.queries import LATELY
+from micro_projects.community.audit_trail.time_placeholders import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import Project

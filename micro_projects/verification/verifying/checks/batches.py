@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.postings import Ledger, RedactedPostings, cycle_of, posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -25,12 +25,12 @@ def check_batches(
 
     def check_transfer(entry: Entry) -> Iterator[ReportLine]:
         """Compare an incoming transfer with the outgoing posting that it cites."""
-        receiving_batch, giving_batch = cycle_of(entry), shape.text(entry.facts, "other_batch")
-        number = shape.number(entry.facts, "other_posting", 1)
+        receiving_batch, giving_batch = cycle_of(entry), strict_json.text(entry.facts, "other_batch")
+        number = strict_json.number(entry.facts, "other_posting", 1)
         ledger = ledgers.get(giving_batch, Ledger(giving_batch))
         outgoing = ledger.postings.get(number) or ledger.monthly.get(number)
         redacted = "transfer_out" in unseen.before(f"cycle:{giving_batch}", case.place(entry))
-        for line in shape.get_list(entry.facts, "postings"):
+        for line in strict_json.get_list(entry.facts, "postings"):
             incoming = posting_of(line, entry.subject)
             allowed = (
                 giving_batch != receiving_batch

@@ -9,10 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 
-from micro_projects.verification.verifying import shape, unsigned
+from micro_projects.verification.verifying import strict_json, unsigned
 from micro_projects.verification.verifying.case import Entry, Log, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
-from micro_projects.verification.verifying.known import TrustedCheckpoint
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import (
     BrokenFile,
     Checked,
@@ -22,6 +21,7 @@ from micro_projects.verification.verifying.report import (
     fault,
     report_unchecked,
 )
+from micro_projects.verification.verifying.trusted_checkpoints import TrustedCheckpoint
 
 OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
@@ -35,7 +35,10 @@ def consistency(case: VerificationRun) -> Iterator[ReportLine]:
         report lines for that claim.
         """
         predecessors.append(
-            (shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin"))
+            (
+                strict_json.text(entry.facts, "predecessor"),
+                strict_json.text(entry.facts, "predecessor_origin"),
+            )
         )
         return _check_succession(case, entry)
 
@@ -90,7 +93,7 @@ def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLin
     """Yield the verifier's report lines on whether a successor log's first entry (`log.begun`) cites its
     predecessor's last signed root, and on that log's unsigned entries.
     """
-    name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
+    name, size = strict_json.text(entry.facts, "predecessor"), strict_json.number(entry.facts, "signed_size")
     predecessor = case.logs.get(name)
     if entry.index or (predecessor and case.place(entry)[0] != list(case.logs).index(name) + 1):
         yield fault(entry.where, "begun_elsewhere", log=name[:64])
@@ -98,9 +101,11 @@ def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLin
         yield report_unchecked(entry.where, "predecessor_missing", log=name[:64])
     elif size:
         is_available = size <= predecessor.size
-        if is_available and predecessor.tree.root(size) == shape.digest(entry.facts, "signed_root"):
+        if is_available and predecessor.tree.root(size) == strict_json.digest(entry.facts, "signed_root"):
             yield Checked(1)
-        elif size <= predecessor.head.size or (is_available and shape.text(entry.facts, "why") == "lost_key"):
+        elif size <= predecessor.head.size or (
+            is_available and strict_json.text(entry.facts, "why") == "lost_key"
+        ):
             yield fault(entry.where, "predecessor_root", size=size)
         else:
             yield report_unchecked(

@@ -9,11 +9,11 @@ from collections.abc import Generator, Iterator
 from hashlib import sha256
 from typing import Any
 
-from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED
+from micro_projects.disclosure.open_data.tables.input_types import ATTACHED
 from micro_projects.kernel import canonical
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import KEPT, LEAVES, RECORDS, Entry, Log, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.reading.record import PART_NAME, LogSource
 from micro_projects.verification.verifying.report import (
     BrokenFile,
@@ -34,19 +34,19 @@ def content(
 
     Verified facts are stored on `entry` and missing parts are recorded on `log`.
     """
-    raw = shape.text(told, "manifest").encode("utf-8")
+    raw = strict_json.text(told, "manifest").encode("utf-8")
     if sha256(raw).digest() != log.contents[entry.index]:
         yield fault(entry.where, "other_content")
         return
     try:
-        lines = shape.get_list(canonical.load(raw), "parts")
+        lines = strict_json.get_list(canonical.load(raw), "parts")
     except canonical.NotCanonical:
         yield fault(entry.where, "manifest_not_canonical")
         return
-    parts = shape.mapping(told, "parts")
-    lines_by_name = {shape.text(line, "name"): line for line in lines}
+    parts = strict_json.mapping(told, "parts")
+    lines_by_name = {strict_json.text(line, "name"): line for line in lines}
     if len(lines_by_name) != len(lines) or not all(PART_NAME.fullmatch(name) for name in lines_by_name):
-        raise shape.Malformed("name")
+        raise strict_json.Malformed("name")
     for name in sorted(parts.keys() - lines_by_name.keys()):
         yield fault(entry.where, "part_more", part=name[:64])
     bodies: dict[str, bytes] = {}
@@ -55,11 +55,11 @@ def content(
             log.withheld.append((entry.index, name, entry.where))
             entry.withheld.append(name)
             continue
-        body = yield from _verify_part(record, log, entry, line, shape.mapping(parts, name))
+        body = yield from _verify_part(record, log, entry, line, strict_json.mapping(parts, name))
         if body is not None:
             yield Checked(1)
             _store_part(entry, name, body)
-            if shape.text(line, "media") in AS_TEXT or name in ATTACHED:
+            if strict_json.text(line, "media") in AS_TEXT or name in ATTACHED:
                 bodies[name] = body
     if record.files is not None:
         log.told.append((entry, bodies))
@@ -71,26 +71,26 @@ def _verify_part(
     """Verify one content part of a log entry against the size and salted hash in its manifest `line`; return its
     bytes, or yield a fault and return None.
     """
-    name, media = shape.text(line, "name"), shape.text(line, "media")
-    if shape.text(part, "media") != media:
+    name, media = strict_json.text(line, "name"), strict_json.text(line, "media")
+    if strict_json.text(part, "media") != media:
         yield fault(entry.where, "part_media", part=name)
         return None
     if ("text" in part) != (media in AS_TEXT) or ("text" in part) == ("file" in part):
-        raise shape.Malformed(f"parts.{name}")
+        raise strict_json.Malformed(f"parts.{name}")
     where = entry.where
     if "text" in part:
-        body = shape.text(part, "text").encode("utf-8")
+        body = strict_json.text(part, "text").encode("utf-8")
     else:
         where = record.where(log.id, f"parts/{entry.index}/{name}")
         try:
-            body = record.part(log.id, entry.index, name, shape.text(part, "file"))
+            body = record.part(log.id, entry.index, name, strict_json.text(part, "file"))
         except BrokenFile as broken:
             yield broken.fault
             return None
-    size = shape.number(line, "size")
-    salted = shape.digest(part, "salt") + body
-    size_differs = len(body) != size or shape.number(part, "size") != size
-    if size_differs or sha256(salted).digest() != shape.digest(line, "hash"):
+    size = strict_json.number(line, "size")
+    salted = strict_json.digest(part, "salt") + body
+    size_differs = len(body) != size or strict_json.number(part, "size") != size
+    if size_differs or sha256(salted).digest() != strict_json.digest(line, "hash"):
         yield fault(where, "other_part", part=name)
         return None
     return body
@@ -99,7 +99,7 @@ def _verify_part(
 def _store_part(entry: Entry, name: str, body: bytes) -> None:
     """Store a verified part's content on `entry` if a later check needs it."""
     if name == "facts" and entry.kind.startswith(KEPT):
-        entry.facts = shape.mapping(shape.load(body))
+        entry.facts = strict_json.mapping(strict_json.load(body))
     if name == RECORDS:
         entry.records = body
     if name == LEAVES:
@@ -120,8 +120,8 @@ def withheld(case: VerificationRun) -> Iterator[ReportLine]:
         """
         if entry.kind == "redaction":
             yield from _check_redaction(entry, in_force)
-        elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
-            in_force.pop(shape.text(entry.facts, "redaction"), None)  # restored on appeal
+        elif entry.kind == "redaction.appeal_decided" and strict_json.flag(entry.facts, "upheld"):
+            in_force.pop(strict_json.text(entry.facts, "redaction"), None)  # restored on appeal
 
     yield from check_each_entry(case, track_redaction, "redaction", "redaction.")
     redacted = set().union(*in_force.values())
@@ -138,10 +138,12 @@ def _check_redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]
     content it covers to `in_force`.
     """
     facts = entry.facts
-    log, index = shape.text(facts, "log"), shape.number(facts, "index")
-    shape.text(facts, "ground")
-    if len(set(shape.texts(facts, "offices"))) < 2:
+    log, index = strict_json.text(facts, "log"), strict_json.number(facts, "index")
+    strict_json.text(facts, "ground")
+    if len(set(strict_json.texts(facts, "offices"))) < 2:
         yield fault(entry.where, "redaction_offices")
     if log == entry.log and index >= entry.index:
         yield fault(entry.where, "redaction_ahead", index=index)
-    in_force[shape.text(facts, "redaction")] = {(log, index, part) for part in shape.texts(facts, "parts")}
+    in_force[strict_json.text(facts, "redaction")] = {
+        (log, index, part) for part in strict_json.texts(facts, "parts")
+    }

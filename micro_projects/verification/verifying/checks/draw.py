@@ -8,10 +8,10 @@ from typing import Any
 
 from micro_projects.deliberation.forums import draw_rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
-from micro_projects.kernel.lot import population_hash as hash_of
-from micro_projects.verification.verifying import shape
+from micro_projects.kernel.random_draw import population_hash as hash_of
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.limits import MOST_CODES
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -40,11 +40,13 @@ def draw(case: VerificationRun) -> Iterator[ReportLine]:
         """
         if entry.kind == "forum.population":
             state = _parse_population(entry)
-            by_population[shape.text(entry.facts, "population")] = state
+            by_population[strict_json.text(entry.facts, "population")] = state
             by_forum[entry.code] = state
             yield from _check_quotas(entry, state)
-        elif entry.kind == "lot.drawn" and shape.text(entry.facts, "population") in by_population:
-            by_population[shape.text(entry.facts, "population")].order = shape.texts(entry.facts, "order")
+        elif entry.kind == "lot.drawn" and strict_json.text(entry.facts, "population") in by_population:
+            by_population[strict_json.text(entry.facts, "population")].order = strict_json.texts(
+                entry.facts, "order"
+            )
         elif entry.kind == "forum.drawn":
             yield from _check_selection(entry, by_forum.get(entry.code))
         elif entry.kind == "forum.replaced":
@@ -64,24 +66,24 @@ def draw(case: VerificationRun) -> Iterator[ReportLine]:
 def _parse_population(entry: Entry) -> ForumDrawState:
     """Parse the strata, quotas and number of places from a `forum.population` entry. Raises `Malformed`."""
     facts = entry.facts
-    dimensions = shape.texts(facts, "balanced_by")
+    dimensions = strict_json.texts(facts, "balanced_by")
     if any(dimension not in draw_rules.DIMENSIONS for dimension in dimensions):
-        raise shape.Malformed("balanced_by")
+        raise strict_json.Malformed("balanced_by")
     cells: dict[str, Cell] = {}
-    for cell in shape.get_list(facts, "cells"):
-        categories = tuple(shape.text(cell, dimension) for dimension in dimensions)
-        cells |= dict.fromkeys(shape.texts(cell, "codes"), categories)
+    for cell in strict_json.get_list(facts, "cells"):
+        categories = tuple(strict_json.text(cell, dimension) for dimension in dimensions)
+        cells |= dict.fromkeys(strict_json.texts(cell, "codes"), categories)
     if not cells or len(cells) > MOST_CODES:
-        raise shape.Malformed("cells")
-    seats = shape.number(facts, "places", 1)
+        raise strict_json.Malformed("cells")
+    seats = strict_json.number(facts, "places", 1)
     limits = tuple(
         Quota(
-            shape.text(quota, "balanced"),
-            shape.text(quota, "category"),
-            shape.number(quota, "at_least"),
-            shape.number(quota, "at_most"),
+            strict_json.text(quota, "balanced"),
+            strict_json.text(quota, "category"),
+            strict_json.number(quota, "at_least"),
+            strict_json.number(quota, "at_most"),
         )
-        for quota in shape.get_list(facts, "quotas")
+        for quota in strict_json.get_list(facts, "quotas")
     )
     return ForumDrawState(cells, dimensions, limits, seats)
 
@@ -90,7 +92,7 @@ def _check_quotas(entry: Entry, state: ForumDrawState) -> Iterator[ReportLine]:
     """Check that a forum's strata match the population, quotas are proportional and no stratum is identifiably
     small.
     """
-    if hash_of(state.cells).hex() != shape.text(entry.facts, "population"):
+    if hash_of(state.cells).hex() != strict_json.text(entry.facts, "population"):
         yield fault(entry.where, "population")
     if state.limits != draw_rules.quotas(state.cells, state.dimensions, state.seats):
         yield fault(entry.where, "quotas")
@@ -104,7 +106,7 @@ def _check_selection(entry: Entry, state: ForumDrawState | None) -> Iterator[Rep
     if state is None or set(state.order) != set(state.cells):
         yield report_unchecked(entry.where, "not_prepared")
         return
-    published = shape.texts(entry.facts, "drawn")
+    published = strict_json.texts(entry.facts, "drawn")
     picked = draw_rules.pick(state.order, state.cells, state.dimensions, state.limits, state.seats)
     if list(picked.chosen) != published:
         yield fault(entry.where, "picked")
@@ -117,12 +119,12 @@ def _check_replacement(entry: Entry, state: ForumDrawState | None) -> Iterator[R
     if state is None or not state.asked:
         yield report_unchecked(entry.where, "not_prepared")
         return
-    state.gone.add(shape.text(entry.facts, "gone"))
+    state.gone.add(strict_json.text(entry.facts, "gone"))
     remaining = [code for code in state.asked if code not in state.gone and code in state.cells]
     expected = draw_rules.replacement(
         state.order, state.cells, state.dimensions, state.limits, remaining, state.asked
     )
-    published: Any = shape.mapping(entry.facts).get("asked_next")
+    published: Any = strict_json.mapping(entry.facts).get("asked_next")
     if published != expected:
         yield fault(entry.where, "picked")
     if isinstance(published, str):

@@ -7,9 +7,9 @@ from typing import Any
 
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.rules import Tally
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 OF_PACK = {"least_answers": "evaluation_least", "solved_from": "solved"}
@@ -28,24 +28,24 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
         """
         facts = entry.facts
         if entry.kind == "notice.C1":
-            ruleset = shape.mapping(facts, "pack")
+            ruleset = strict_json.mapping(facts, "pack")
             thresholds = {
-                key: shape.number(ruleset, rule) for key, rule in OF_PACK.items() if rule in ruleset
+                key: strict_json.number(ruleset, rule) for key, rule in OF_PACK.items() if rule in ruleset
             }
-            rulesets[shape.text(facts, "cycle")] = thresholds
+            rulesets[strict_json.text(facts, "cycle")] = thresholds
             return
         if entry.kind == "lot.drawn":
-            if shape.text(facts, "purpose") == rules.PURPOSE:
-                orders[shape.text(facts, "lot")] = shape.texts(facts, "order")
+            if strict_json.text(facts, "purpose") == rules.PURPOSE:
+                orders[strict_json.text(facts, "lot")] = strict_json.texts(facts, "order")
             return
-        if entry.kind == "notice.E5" and "asked" not in shape.mapping(facts):
+        if entry.kind == "notice.E5" and "asked" not in strict_json.mapping(facts):
             yield report_unchecked(entry.where, "older_rules")
             return
-        number = shape.number(facts, "number", 1)
+        number = strict_json.number(facts, "number", 1)
         if entry.kind == "evaluation.asked":
-            drawn = shape.texts(facts, "drawn")
+            drawn = strict_json.texts(facts, "drawn")
             invited_counts[entry.code, number] = len(drawn)
-            yield from _check_invitees(entry, drawn, orders.get(shape.text(facts, "lot")))
+            yield from _check_invitees(entry, drawn, orders.get(strict_json.text(facts, "lot")))
         else:
             project = entry.code.rpartition("-E5")[0]
             yield from _check_result(entry, invited_counts.get((project, number)))
@@ -62,7 +62,7 @@ def _check_invitees(entry: Entry, drawn: list[str], order: list[str] | None) -> 
     if order is None:
         yield report_unchecked(entry.where, "not_prepared")
         return
-    skipped = set(shape.texts(entry.facts, "gone"))
+    skipped = set(strict_json.texts(entry.facts, "gone"))
     first = order[: len(drawn) + len(skipped)]
     if [code for code in first if code not in skipped] != drawn or not skipped <= set(first):
         yield fault(entry.where, "not_the_first")
@@ -73,37 +73,37 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
     verdict and confidence interval.
     """
     facts = entry.facts
-    published = shape.number(facts, "asked")
+    published = strict_json.number(facts, "asked")
     if invited_count is None:
         yield report_unchecked(entry.where, "not_prepared")
     elif invited_count != published:
         yield fault(entry.where, "asked_others", said=published, asked=invited_count)
-    min_answers, share = shape.number(facts, "least_answers"), shape.number(facts, "solved_from")
+    min_answers, share = strict_json.number(facts, "least_answers"), strict_json.number(facts, "solved_from")
     tally = _parse_tally(facts)
     solved = rules.solved(tally, share, min_answers)
-    hidden = "yes" not in shape.mapping(facts)
-    not_drawn = shape.mapping(facts, "not_drawn")
+    hidden = "yes" not in strict_json.mapping(facts)
+    not_drawn = strict_json.mapping(facts, "not_drawn")
     too_few_not_drawn = rules.solved(_parse_tally(not_drawn), share, min_answers) is None
     if hidden != (solved is None) or ("yes" in not_drawn) == too_few_not_drawn:
         yield fault(entry.where, "few_shown", least=min_answers)
-    good = solved is True and not hidden and shape.number(facts, "open_findings") == 0
-    if tally.answers > published or tally.yes > tally.answers or shape.flag(facts, "good") != good:
+    good = solved is True and not hidden and strict_json.number(facts, "open_findings") == 0
+    if tally.answers > published or tally.yes > tally.answers or strict_json.flag(facts, "good") != good:
         yield fault(entry.where, "judged")
     if not hidden and tally.answers:
         low, high = rules.interval(min(tally.yes, tally.answers), tally.answers)
-        if (low, high) != (shape.number(facts, "share_low"), shape.number(facts, "share_high")):
+        if (low, high) != (strict_json.number(facts, "share_low"), strict_json.number(facts, "share_high")):
             yield fault(entry.where, "other_interval", low=low, high=high)
 
 
 def _check_thresholds(entry: Entry, ruleset: dict[str, int]) -> Iterator[ReportLine]:
     """Check that an evaluation used the thresholds in its cycle's rules, which are fixed once published."""
     for key, expected in ruleset.items():
-        if (published := shape.number(entry.facts, key)) != expected:
+        if (published := strict_json.number(entry.facts, key)) != expected:
             yield fault(entry.where, "other_rule", what=key, said=published, right=expected)
 
 
 def _parse_tally(facts: Any) -> Tally:
     """Return an evaluation's answer counts from its facts, with 0 for those not published."""
-    fields = shape.mapping(facts)
-    yes, marks = (shape.number(facts, key) if key in fields else 0 for key in ("yes", "marks"))
-    return Tally(shape.number(facts, "answers"), yes, marks)
+    fields = strict_json.mapping(facts)
+    yes, marks = (strict_json.number(facts, key) if key in fields else 0 for key in ("yes", "marks"))
+    return Tally(strict_json.number(facts, "answers"), yes, marks)

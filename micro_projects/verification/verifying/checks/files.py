@@ -8,7 +8,7 @@ from hashlib import sha256
 from typing import Any
 
 from micro_projects.kernel import canonical
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import VerificationRun
 from micro_projects.verification.verifying.limits import MOST_MANIFEST
 from micro_projects.verification.verifying.progress import Progress
@@ -57,14 +57,14 @@ def _load_manifest(case: VerificationRun, bundle_files: Files) -> Generator[Repo
     """Validate and store the bundle manifest; return its hashes by path. Raises `Unreadable` if it is unusable."""
     try:
         raw = bundle_files.read(MANIFEST, MOST_MANIFEST)
-        manifest = shape.mapping(shape.load(raw))
-        hashes = shape.mapping(manifest, "files")
-        shape.mapping(manifest, "logs")
-        shape.text(manifest, "of")
-        version = shape.number(manifest, "v")
+        manifest = strict_json.mapping(strict_json.load(raw))
+        hashes = strict_json.mapping(manifest, "files")
+        strict_json.mapping(manifest, "logs")
+        strict_json.text(manifest, "of")
+        version = strict_json.number(manifest, "v")
     except BrokenFile as broken:
         raise Unreadable(MANIFEST, broken.fault.code, **broken.fault.facts) from None
-    except shape.Malformed as error:
+    except strict_json.Malformed as error:
         raise Unreadable(MANIFEST, "malformed", key=error.key) from None
     if version != 1:
         raise Unreadable(MANIFEST, "version", version=version)

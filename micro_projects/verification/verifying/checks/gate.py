@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.checks.period import in_force
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -101,12 +101,12 @@ def _track_entry(case: VerificationRun, entry: Entry, tracker: _NoticeTracker) -
     """Update the verifier's state `tracker` from one notice or objection log entry and, if it releases a notice's
     hold, yield the report lines verifying that.
     """
-    facts = shape.mapping(entry.facts)
-    code = shape.text(facts, "notice")
+    facts = strict_json.mapping(entry.facts)
+    code = strict_json.text(facts, "notice")
     if entry.kind.startswith("objection."):
         if "objection" in facts and "state" in facts:
-            state, against = shape.text(facts, "state"), shape.text(facts, "against")
-            tracker.hear(shape.text(facts, "objection"), code, against, state, entry)
+            state, against = strict_json.text(facts, "state"), strict_json.text(facts, "against")
+            tracker.hear(strict_json.text(facts, "objection"), code, against, state, entry)
     elif entry.kind == "notice.letter_box":
         tracker.boxes.add(code)
     elif entry.kind == "notice.extended":
@@ -122,8 +122,11 @@ def _check_release(
     """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
     box claim and open objections.
     """
-    subject, letter_box_checked = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
-    at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
+    subject, letter_box_checked = (
+        strict_json.text(entry.facts, "subject"),
+        strict_json.flag(entry.facts, "letter_box"),
+    )
+    at, gate_at = strict_json.instant(entry.facts, "released_at"), strict_json.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
         yield fault(entry.where, "gate_early", notice=code[:64], gate=gate_at.isoformat())
     if letter_box_checked and code not in tracker.boxes:
@@ -172,8 +175,8 @@ def _find_possible_closures(case: VerificationRun, last: Entry, redacted: list[E
     """Return the positions of the redacted log entries in `redacted` that could have closed an objection after its
     last readable entry, `last`.
     """
-    facts = shape.mapping(last.facts)
-    level = shape.number(facts, "level") if "level" in facts else LAST_LEVEL
+    facts = strict_json.mapping(last.facts)
+    level = strict_json.number(facts, "level") if "level" in facts else LAST_LEVEL
     positions = []
     for step in redacted if facts["state"] != "upheld" else ():
         if case.place(step) > case.place(last):

@@ -8,7 +8,7 @@ from typing import Any
 
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, Log
 from micro_projects.verification.verifying.report import Checked, Fault, ReportLine, fault
 
@@ -30,7 +30,7 @@ def entry_of(
     if log.head is not None and index >= log.size:
         yield fault(where, "beyond", size=log.head.size)
         return None
-    raw = shape.text(told, "entry").encode("utf-8")
+    raw = strict_json.text(told, "entry").encode("utf-8")
     try:
         value = canonical.load_entry(raw)
     except canonical.NotCanonical:
@@ -54,21 +54,21 @@ def entry_of(
 def _parse_entry(log: str, index: int, where: str, value: object) -> tuple[Entry, bytes] | Fault:
     """Validate an entry's parsed JSON; return the `Entry` and its content hash, or a fault."""
     try:
-        fields = shape.mapping(value)
+        fields = strict_json.mapping(value)
         if fields.keys() != KEYS:
             return fault(where, "entry_keys", keys=" ".join(sorted(fields.keys() ^ KEYS))[:100])
-        if shape.number(fields, "v") != 1:
-            raise shape.Malformed("v")
-        content = shape.text(fields, "content")
+        if strict_json.number(fields, "v") != 1:
+            raise strict_json.Malformed("v")
+        content = strict_json.text(fields, "content")
         for key, pattern in (("content", _CONTENT), ("kind", _CODE), ("place", _CODE)):
-            if not pattern.fullmatch(shape.text(fields, key)):
-                raise shape.Malformed(key)
+            if not pattern.fullmatch(strict_json.text(fields, key)):
+                raise strict_json.Malformed(key)
         for key, pattern in (("reason_code", _CODE), ("subject", _SUBJECT)):
-            if fields[key] is not None and not pattern.fullmatch(shape.text(fields, key)):
-                raise shape.Malformed(key)
-        supersedes = None if fields["supersedes"] is None else shape.number(fields, "supersedes")
-        issued_at = shape.instant(fields, "issued_at")
-    except shape.Malformed as error:
+            if fields[key] is not None and not pattern.fullmatch(strict_json.text(fields, key)):
+                raise strict_json.Malformed(key)
+        supersedes = None if fields["supersedes"] is None else strict_json.number(fields, "supersedes")
+        issued_at = strict_json.instant(fields, "issued_at")
+    except strict_json.Malformed as error:
         return fault(where, "malformed", key=error.key)
     subject = fields["subject"] or ""
     entry = Entry(log, index, where, fields["kind"], fields["place"], subject, issued_at, supersedes)

@@ -9,12 +9,12 @@ from itertools import pairwise
 from typing import Any
 
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
-from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
+from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
 from micro_projects.kernel import canonical
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.batches import check_batches
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.postings import (
     POSTING,
     Ledger,
@@ -115,10 +115,10 @@ def _has_all_entries(case: VerificationRun) -> bool:
     """Return whether the source has every entry of every log, including predecessor logs."""
     for first_entry in case.of("log.begun"):
         try:
-            predecessor = case.logs.get(shape.text(first_entry.facts, "predecessor"))
-            if predecessor is None or predecessor.size < shape.number(first_entry.facts, "held_size"):
+            predecessor = case.logs.get(strict_json.text(first_entry.facts, "predecessor"))
+            if predecessor is None or predecessor.size < strict_json.number(first_entry.facts, "held_size"):
                 return False
-        except shape.Malformed:
+        except strict_json.Malformed:
             return False
     return all(log.whole for log in case.logs.values())
 
@@ -144,8 +144,12 @@ def _has_redaction_since(
 def _is_in_statement_period(month: Entry, entry: Entry) -> bool:
     """Return whether the entry `entry` falls in the period covered by a monthly statement."""
     try:
-        return shape.instant(month.facts, "since") <= entry.issued_at < shape.instant(month.facts, "until")
-    except shape.Malformed:
+        return (
+            strict_json.instant(month.facts, "since")
+            <= entry.issued_at
+            < strict_json.instant(month.facts, "until")
+        )
+    except strict_json.Malformed:
         return False
 
 
@@ -197,8 +201,8 @@ def _was_never_published(
 def _check_balances(month: Entry, expected: Counter[str]) -> Iterator[ReportLine]:
     """Check a monthly statement's balances against the recomputed ones in `expected`."""
     try:
-        published = shape.mapping(month.facts, "balances")
-    except shape.Malformed as error:
+        published = strict_json.mapping(month.facts, "balances")
+    except strict_json.Malformed as error:
         yield fault(month.where, "malformed", key=error.key)
         return
     for kind in sorted(published.keys() | {kind for kind, fen in expected.items() if fen}):
@@ -257,10 +261,10 @@ def _check_income_reversal(
     entry: Entry, books: dict[str, Ledger], reversed_postings: set[tuple[str, int]]
 ) -> Iterator[ReportLine]:
     """Check that a reversal exactly mirrors the postings it names and that none is already in `reversed_postings`."""
-    cycle, numbers = cycle_of(entry), shape.numbers(entry.facts, "struck")
-    published = [posting_of(line, entry.subject) for line in shape.get_list(entry.facts, "postings")]
+    cycle, numbers = cycle_of(entry), strict_json.numbers(entry.facts, "struck")
+    published = [posting_of(line, entry.subject) for line in strict_json.get_list(entry.facts, "postings")]
     if len(published) != len(numbers):
-        raise shape.Malformed("struck")
+        raise strict_json.Malformed("struck")
     book = books.get(cycle, Ledger(cycle))
     for posting, number in zip(published, numbers, strict=True):
         act = STRUCK.get((posting.gives, posting.receives), "")
@@ -284,8 +288,8 @@ def _check_final_account(
     """Yield the verifier's report lines from comparing a project's final account notice (E4) with its ledger
     postings and their totals.
 
-    `position` is the notice's log position, `redacted_postings` indexes redacted money entries and `postings_by_number` has its cycle's
-    postings.
+    `position` is the notice's log position, `redacted_postings` indexes redacted money entries and
+    `postings_by_number` has its cycle's postings.
     """
     facts = entry.facts
     assert facts is not None
@@ -293,7 +297,7 @@ def _check_final_account(
         yield report_unchecked(entry.where, "no_postings")
         return
     project = entry.subject.removesuffix("-E4").partition("-E4.")[0]
-    published = [posting_of(line, project) for line in shape.get_list(facts, "postings")]
+    published = [posting_of(line, project) for line in strict_json.get_list(facts, "postings")]
     # Later postings, such as the release of retention, are not in the final account.
     expected = [
         posting for posting, posted_at in postings_by_project.get(project, ()) if posted_at < position
@@ -329,6 +333,6 @@ def _check_final_account(
     if "penalty" in facts:
         expected_totals["penalty"] = sums["act:penalty"]
     for name, fen in expected_totals.items():
-        if shape.number(facts, name, -(2**53)) != fen:
+        if strict_json.number(facts, name, -(2**53)) != fen:
             yield fault(entry.where, "sum_other", what=name, said=str(facts[name])[:40], right=fen)
     yield Checked(1)

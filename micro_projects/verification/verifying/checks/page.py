@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import zip_longest
 from typing import Any
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.checks.page_figures import PAGE, compare_figures
 from micro_projects.verification.verifying.readable.page import SignedLog, read_revision, render_page
@@ -66,7 +66,7 @@ def _compare_page(case: VerificationRun, actual: bytes, revision: int) -> Report
     ]
     try:
         expected = render_page((case.manifest or {})["of"], logs, revision)
-    except (*_MALFORMED, shape.Malformed):
+    except (*_MALFORMED, strict_json.Malformed):
         return fault(
             PAGE, "page_differs", line=1
         )  # the application could not have rendered these facts either
@@ -79,4 +79,4 @@ def _read_forms(case: VerificationRun, log: Log) -> Iterator[dict[str, Any]]:
     """Yield the parsed JSON form of each of a log's readable entries."""
     for disclosure in case.record.disclosures(log.id, log.size):
         if isinstance(disclosure.raw, bytes):
-            yield shape.mapping(shape.load(disclosure.raw))
+            yield strict_json.mapping(strict_json.load(disclosure.raw))

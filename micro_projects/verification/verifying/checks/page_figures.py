@@ -14,7 +14,7 @@ from hashlib import sha256
 from html.parser import HTMLParser
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import whole_facts
+from micro_projects.disclosure.facts.redactable_parts import whole_facts
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 

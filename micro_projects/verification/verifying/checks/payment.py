@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
-from micro_projects.verification.verifying.checks.returned import Sources, returned
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
+from micro_projects.verification.verifying.checks.refunds import Sources, returned
 from micro_projects.verification.verifying.postings import Posting, RedactedPostings, posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -64,9 +64,9 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
         """
         assert entry.facts is not None
         if entry.kind == "round.frozen":
-            for line in shape.get_list(entry.facts, "projects"):
-                code = shape.text(line, "code")
-                totals.resolved[code], totals.frozen_in[code] = shape.number(line, "cost"), entry.log
+            for line in strict_json.get_list(entry.facts, "projects"):
+                code = strict_json.text(line, "code")
+                totals.resolved[code], totals.frozen_in[code] = strict_json.number(line, "cost"), entry.log
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
             redacted_acts = redacted_postings.before(entry.subject, case.place(entry))
             yield from _check_project_entry(entry, totals, redacted_acts)
@@ -95,11 +95,12 @@ def _check_project_entry(
     """Apply one of a project's money log entries to the running totals in `totals` and yield the verifier's report
     lines for it.
 
-    `redacted_acts` holds the posting types of earlier redacted entries, which can make an apparent overspend uncheckable.
+    `redacted_acts` holds the posting types of earlier redacted entries, which can make an apparent overspend
+    uncheckable.
     """
     code = entry.code
     assert entry.facts is not None
-    for line in shape.get_list(entry.facts, "postings"):
+    for line in strict_json.get_list(entry.facts, "postings"):
         _apply_posting(posting_of(line, entry.subject), code, totals)
     # Between two logs a later ballot can be missing.
     if entry.kind == "money.commit" and totals.frozen_in.get(code) == entry.log:
@@ -130,12 +131,12 @@ def _check_project_entry(
 def _check_opening(entry: Entry) -> Iterator[ReportLine]:
     """Check that opening balances are those of the imported line. Whether that line is true cannot be checked."""
     posted: Counter[str] = Counter()
-    for line in shape.get_list(entry.facts, "postings"):
+    for line in strict_json.get_list(entry.facts, "postings"):
         posting = posting_of(line, entry.subject)
         posted[posting.receives] += posting.fen
-    for line in shape.get_list(entry.facts, "imported"):
+    for line in strict_json.get_list(entry.facts, "imported"):
         for name in ("contracted", "paid"):
-            stated = shape.number(line, name) if name in shape.mapping(line) else 0
+            stated = strict_json.number(line, name) if name in strict_json.mapping(line) else 0
             if stated != posted[name]:
                 yield fault(entry.where, "sum_other", what=name, said=str(stated), right=posted[name])
 
@@ -143,24 +144,24 @@ def _check_opening(entry: Entry) -> Iterator[ReportLine]:
 def _sum_postings(entry: Entry) -> int:
     """Return the total of an entry's postings, in fen."""
     assert entry.facts is not None
-    return sum(posting_of(line, entry.subject).fen for line in shape.get_list(entry.facts, "postings"))
+    return sum(posting_of(line, entry.subject).fen for line in strict_json.get_list(entry.facts, "postings"))
 
 
 def _check_reversal(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator[ReportLine]:
     """Check a payment reversal's approvers and amount, and free its invoice."""
     assert entry.facts is not None
-    proposed, confirmed, released = _parse_handler_tokens(shape.mapping(entry.facts, "hands"), BACK)
+    proposed, confirmed, released = _parse_handler_tokens(strict_json.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
         yield fault(entry.where, "reversed_alone")
-    number, reversed_fen = shape.number(entry.facts, "number", 1), _sum_postings(entry)
+    number, reversed_fen = strict_json.number(entry.facts, "number", 1), _sum_postings(entry)
     paid = totals.requests.pop((code, str(number)), None)
     if paid is None:
         yield report_unchecked(entry.where, "no_payment", number=number)
     elif paid != reversed_fen:
         yield fault(entry.where, "reversed_other", number=number, fen=reversed_fen, paid=paid)
     if "invoice" in entry.facts:
-        invoice = shape.mapping(entry.facts, "invoice")
-        totals.invoices.pop((shape.text(invoice, "issuer"), shape.text(invoice, "number")), None)
+        invoice = strict_json.mapping(entry.facts, "invoice")
+        totals.invoices.pop((strict_json.text(invoice, "issuer"), strict_json.text(invoice, "number")), None)
     yield Checked(1)
 
 
@@ -222,7 +223,7 @@ def _check_separation_of_duties(entry: Entry) -> Iterator[ReportLine]:
     if "hands" not in entry.facts:
         yield report_unchecked(entry.where, "hands_unknown")
         return
-    tokens = _parse_handler_tokens(shape.mapping(entry.facts, "hands"), HANDS)
+    tokens = _parse_handler_tokens(strict_json.mapping(entry.facts, "hands"), HANDS)
     if len(set(tokens)) != len(tokens):
         yield fault(entry.where, "same_hand")
 
@@ -232,10 +233,10 @@ def _parse_handler_tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> l
 
     Raises `Malformed` unless each is 16 hex digits.
     """
-    tokens = [shape.text(handlers, role) for role in roles]
+    tokens = [strict_json.text(handlers, role) for role in roles]
     for role, token in zip(roles, tokens, strict=True):
         if not TOKEN.fullmatch(token):  # a name or id would identify the person
-            raise shape.Malformed(role)
+            raise strict_json.Malformed(role)
     return tokens
 
 
@@ -245,8 +246,8 @@ def _check_invoice(entry: Entry, totals: _ProjectTotals) -> Iterator[ReportLine]
     if "invoice" not in entry.facts:
         yield report_unchecked(entry.where, "no_invoice")
         return
-    invoice = shape.mapping(entry.facts, "invoice")
-    key = shape.text(invoice, "issuer"), shape.text(invoice, "number")
+    invoice = strict_json.mapping(entry.facts, "invoice")
+    key = strict_json.text(invoice, "issuer"), strict_json.text(invoice, "number")
     if not key[1]:
         return  # releasing retention needs no invoice
     first = totals.invoices.setdefault(key, entry)

@@ -9,8 +9,8 @@ from datetime import datetime
 from operator import itemgetter
 
 from micro_projects.community.places.calendar_rules import Calendar
-from micro_projects.disclosure.periods.rules import no_sooner
-from micro_projects.verification.verifying import shape
+from micro_projects.disclosure.extensions.rules import no_sooner
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.calendars import (
     NoZone,
     Stated,
@@ -20,7 +20,7 @@ from micro_projects.verification.verifying.calendars import (
     recompute_period,
 )
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import (
     Checked,
     Fault,
@@ -41,7 +41,7 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
         published with other content.
         """
         try:
-            calendar = calendar_of(shape.mapping(entry.facts))
+            calendar = calendar_of(strict_json.mapping(entry.facts))
         except NoZone as zone:
             yield report_unchecked(entry.where, "no_zone", zone=str(zone))
             return
@@ -53,7 +53,7 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
         if entry.kind == "notice.extended":
             yield from _check_extension(case, entry, calendars, entry.subject in redacted_extensions)
             redacted_extensions.discard(entry.subject)
-        elif "period" in shape.mapping(entry.facts):
+        elif "period" in strict_json.mapping(entry.facts):
             yield from _check_posted_period(case, entry, calendars)
 
     def note_redacted(entry: Entry) -> None:
@@ -73,7 +73,9 @@ def _check_posted_period(
     published = parse_stated_period(entry)
     if published is None:
         return  # the notice has no period
-    case.periods.setdefault(shape.text(entry.facts, "notice"), []).append((case.place(entry), published))
+    case.periods.setdefault(strict_json.text(entry.facts, "notice"), []).append(
+        (case.place(entry), published)
+    )
     calendar = calendars.get(published.calendar)
     if calendar is None:
         yield report_unchecked(entry.where, "no_calendar", version=published.calendar[:40])
@@ -98,15 +100,15 @@ def _check_extension(
     `has_redacted_extension` means that the previous extension is redacted.
     """
     facts = entry.facts
-    periods = case.periods.get(shape.text(facts, "notice"))
-    version = shape.text(facts, "calendar")
-    ends = shape.instant(facts, "ends_at")
+    periods = case.periods.get(strict_json.text(facts, "notice"))
+    version = strict_json.text(facts, "calendar")
+    ends = strict_json.instant(facts, "ends_at")
     if periods is None:
-        yield report_unchecked(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
+        yield report_unchecked(entry.where, "no_notice", notice=strict_json.text(facts, "notice")[:64])
         return
     previous = periods[-1][1]
     if has_redacted_extension:
-        ended = shape.instant(facts, "ended_at")
+        ended = strict_json.instant(facts, "ended_at")
         if ended <= previous.ends:
             yield fault(entry.where, "shortened")
         previous = replace(previous, ends=ended)
@@ -114,7 +116,7 @@ def _check_extension(
         yield fault(entry.where, "shortened")
     updated = replace(previous, calendar=version, ends=ends, confirmed=None, unconfirmed=None)
     needed_versions = (
-        (version, previous.calendar) if shape.text(facts, "extended_for") == "calendar" else (version,)
+        (version, previous.calendar) if strict_json.text(facts, "extended_for") == "calendar" else (version,)
     )
     if missing := [name for name in needed_versions if name not in calendars]:
         periods.append((case.place(entry), updated))
@@ -133,7 +135,7 @@ def _check_extension(
     unconfirmed = no_sooner(expected.gate_unconfirmed, previous.unconfirmed)
     periods.append((case.place(entry), replace(updated, confirmed=confirmed, unconfirmed=unconfirmed)))
     lines = [
-        _compare_time(entry.where, "ended_at", shape.instant(facts, "ended_at"), previous.ends),
+        _compare_time(entry.where, "ended_at", strict_json.instant(facts, "ended_at"), previous.ends),
         _compare_time(entry.where, "ends_at", ends, expected.ends),
     ]
     yield from (line for line in lines if line is not None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from micro_projects.kernel.tlog import merkle
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.limits import MOST_NOTE
 from micro_projects.verification.verifying.report import BrokenFile, Checked, ReportLine, fault
@@ -22,12 +22,12 @@ def proofs(case: VerificationRun) -> Iterator[ReportLine]:
             if log.head is None or log.tree is None:
                 return
             try:
-                proof = shape.load(bundle_files.read(path, MOST_NOTE))
+                proof = strict_json.load(bundle_files.read(path, MOST_NOTE))
                 is_valid = _is_valid_proof(log, proof) and path == f"{folder}{proof['index']}.json"
             except BrokenFile as broken:
                 yield broken.fault
                 continue
-            except shape.Malformed as error:
+            except strict_json.Malformed as error:
                 yield fault(path, "malformed", key=error.key[:64])
                 continue
             if is_valid:
@@ -39,10 +39,10 @@ def proofs(case: VerificationRun) -> Iterator[ReportLine]:
 def _is_valid_proof(log: Log, proof: object) -> bool:
     """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
-    index, size = shape.number(proof, "index"), shape.number(proof, "size")
-    leaf, root = shape.digest(proof, "leaf"), shape.digest(proof, "root")
-    path = [shape.hash_of(node, "proof") for node in shape.texts(proof, "proof")]
-    is_in_log = index < size <= log.head.size and shape.text(proof, "log") == log.id
+    index, size = strict_json.number(proof, "index"), strict_json.number(proof, "size")
+    leaf, root = strict_json.digest(proof, "leaf"), strict_json.digest(proof, "root")
+    path = [strict_json.hash_of(node, "proof") for node in strict_json.texts(proof, "proof")]
+    is_in_log = index < size <= log.head.size and strict_json.text(proof, "log") == log.id
     return (
         is_in_log
         and leaf == log.tree.leaf(index)

@@ -8,9 +8,9 @@ from typing import Any
 
 from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
@@ -25,15 +25,15 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
         """
         facts = entry.facts
         if entry.kind == "project.invite":
-            opening_times[entry.code] = shape.instant(facts, "opens_at")
+            opening_times[entry.code] = strict_json.instant(facts, "opens_at")
         elif entry.kind == "project.opened":
-            lines = shape.get_list(facts, "quotations")
+            lines = strict_json.get_list(facts, "quotations")
             quotes_by_project[entry.code] = {
-                (shape.text(quote, "contractor"), shape.number(quote, "fen")) for quote in lines
+                (strict_json.text(quote, "contractor"), strict_json.number(quote, "fen")) for quote in lines
             }
             if entry.is_before(opening_times.get(entry.code, entry.issued_at)):
                 yield fault(entry.where, "opened_early")
-            if any("receipt" not in shape.mapping(quote) for quote in lines):
+            if any("receipt" not in strict_json.mapping(quote) for quote in lines):
                 yield report_unchecked(entry.where, "older_rules")
                 return
             for position, quote in enumerate(lines, 1):
@@ -41,8 +41,8 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
         else:
             project = entry.code.rpartition("-E1")[0]
             awarded = (
-                shape.text(shape.mapping(facts, "contractor"), "credit_code"),
-                shape.number(facts, "fen"),
+                strict_json.text(strict_json.mapping(facts, "contractor"), "credit_code"),
+                strict_json.number(facts, "fen"),
             )
             if project not in quotes_by_project:
                 yield report_unchecked(entry.where, "no_quotations")
@@ -68,20 +68,20 @@ def _check_receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterat
     """
     text = ""
     if quote.get("text"):
-        part = shape.text(shape.mapping(quote, "text"), "part")
+        part = strict_json.text(strict_json.mapping(quote, "text"), "part")
         if part not in entry.said:
             yield report_unchecked(entry.where, "part_redacted", part=part[:64])
             return
         text = entry.said[part]
     number, fen, days = (
-        shape.number(entry.facts, "number", 1),
-        shape.number(quote, "fen"),
-        shape.number(quote, "days"),
+        strict_json.number(entry.facts, "number", 1),
+        strict_json.number(quote, "fen"),
+        strict_json.number(quote, "days"),
     )
-    contractor, salt = shape.text(quote, "contractor"), shape.text(quote, "salt")
+    contractor, salt = strict_json.text(quote, "contractor"), strict_json.text(quote, "salt")
     try:
         expected = QuotationContent(entry.code, number, contractor, fen, days, text, salt).receipt()
     except canonical.NotCanonical:
         expected = ""
-    if expected != shape.text(quote, "receipt"):
+    if expected != strict_json.text(quote, "receipt"):
         yield fault(entry.where, "receipt_other", n=position)

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 
 from micro_projects.supervision.oversight.supervisors import seat_rules
 from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCandidate
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 MOST_CODES, MOST_PLACES = 10_000, 20
@@ -36,14 +36,14 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
         """Record or verify one log entry about drawing a project's resident supervisors (candidates, order or
         seats), yielding report lines.
         """
-        if entry.kind == "supervision.population" and "households" not in shape.mapping(entry.facts):
+        if entry.kind == "supervision.population" and "households" not in strict_json.mapping(entry.facts):
             yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
-            candidates_by_draw[shape.text(entry.facts, "lot")] = _parse_candidates(entry)
+            candidates_by_draw[strict_json.text(entry.facts, "lot")] = _parse_candidates(entry)
             projects.setdefault(entry.code, SeatingState()).places = _parse_seat_count(entry)
-        elif entry.kind == "lot.drawn" and shape.text(entry.facts, "lot") in candidates_by_draw:
-            candidates = candidates_by_draw[shape.text(entry.facts, "lot")]
-            order = shape.texts(entry.facts, "order")
+        elif entry.kind == "lot.drawn" and strict_json.text(entry.facts, "lot") in candidates_by_draw:
+            candidates = candidates_by_draw[strict_json.text(entry.facts, "lot")]
+            order = strict_json.texts(entry.facts, "order")
             if set(order) != set(candidates):
                 yield fault(entry.where, "population")
             projects[entry.code].drawn |= {code: candidates[code] for code in order if code in candidates}
@@ -63,21 +63,21 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
 
 def _parse_seat_count(entry: Entry) -> int:
     """Return an entry's number of supervisor seats. Raises `Malformed` unless it is from 1 to `MOST_PLACES`."""
-    seat_count = shape.number(entry.facts, "places", 1)
+    seat_count = strict_json.number(entry.facts, "places", 1)
     if seat_count > MOST_PLACES:
-        raise shape.Malformed("places")
+        raise strict_json.Malformed("places")
     return seat_count
 
 
 def _parse_candidates(entry: Entry) -> dict[str, SeatCandidate]:
     """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
-    tiers, households = shape.mapping(facts, "tiers"), shape.mapping(facts, "households")
-    in_grid = set(shape.texts(facts, "in_grid"))
+    tiers, households = strict_json.mapping(facts, "tiers"), strict_json.mapping(facts, "households")
+    in_grid = set(strict_json.texts(facts, "in_grid"))
     if not tiers or len(tiers) > MOST_CODES or any(tier not in seat_rules.TIERS for tier in tiers.values()):
-        raise shape.Malformed("tiers")
+        raise strict_json.Malformed("tiers")
     return {
-        code: SeatCandidate(code, tier, code in in_grid, shape.text(households, code))
+        code: SeatCandidate(code, tier, code in in_grid, strict_json.text(households, code))
         for code, tier in tiers.items()
     }
 
@@ -88,7 +88,7 @@ def _check_seating(entry: Entry, state: SeatingState | None) -> Iterator[ReportL
         yield report_unchecked(entry.where, "not_prepared")
         return
     in_office, left_office, passed_over = (
-        set(shape.texts(entry.facts, key)) for key in ("in_office", "left_office", "passed_over")
+        set(strict_json.texts(entry.facts, key)) for key in ("in_office", "left_office", "passed_over")
     )
     staying = state.office - left_office
     waiting = [

@@ -16,12 +16,12 @@ from dataclasses import replace
 from html import unescape
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import whole_facts
-from micro_projects.disclosure.log.kinds import KINDS
-from micro_projects.disclosure.open_data import making
-from micro_projects.disclosure.open_data.tables.cells import restored
+from micro_projects.disclosure.facts.redactable_parts import whole_facts
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.open_data import file_generators
+from micro_projects.disclosure.open_data.tables.csv_escaping import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.input_types import ATTACHED, DatasetScope, Disclosure
 from micro_projects.kernel.batch import split_slug
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import (
@@ -95,7 +95,7 @@ def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -
     paths = [path for path in ("check.html", "index.html") if path not in present_paths]
     with suppress(*_MALFORMED_ERRORS):
         if data and (not data.only or data.only in data.lives):
-            absent = (name for name in making.names(data) if FOLDER + name not in present_paths)
+            absent = (name for name in file_generators.names(data) if FOLDER + name not in present_paths)
             paths += [FOLDER + name for name in absent if _regenerate_file(data, name) is not None]
     return paths
 
@@ -125,7 +125,7 @@ def _matches_dataset(data: Dataset, name: str, body: bytes) -> bool:
 def _regenerate_file(data: Dataset | None, name: str) -> bytes | None:
     """Regenerate the data file `name`, or return None if that is not possible."""
     try:
-        return making.make(data, name) if data is not None else None
+        return file_generators.make(data, name) if data is not None else None
     except _MALFORMED_ERRORS:
         return None
 

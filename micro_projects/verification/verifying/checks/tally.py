@@ -8,9 +8,9 @@ from typing import Any
 
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
-from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.recount import Result, ballots_of, count_again, least_score
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -42,7 +42,7 @@ def tally(case: VerificationRun) -> Iterator[ReportLine]:
     for code, entries in sorted(rounds.items()):
         try:
             yield from _recount_round(code, entries)
-        except shape.Malformed as error:
+        except strict_json.Malformed as error:
             entry = entries.result or entries.counted or entries.frozen
             yield fault(entry.where if entry else code[:64], "malformed", key=error.key[:64])
 
@@ -54,25 +54,25 @@ def _collect_round_entry(entry: Entry, rounds: dict[str, _RoundEntries]) -> Iter
     if entry.kind == "lot.drawn":
         entries = rounds.get(entry.code)
         if entries is not None:
-            order = shape.texts(facts, "order")
+            order = strict_json.texts(facts, "order")
             entries.lots["\n".join(sorted(order))] = order
         return
     if "round" not in facts:
         return
-    entries = rounds.setdefault(shape.text(facts, "round"), _RoundEntries())
+    entries = rounds.setdefault(strict_json.text(facts, "round"), _RoundEntries())
     if entry.kind == "round.frozen":
         entries.frozen = entry
         expected = canonical.sha256_of(
             {key: value for key, value in facts.items() if key not in _NOT_FROZEN}
         ).hex()
-        if shape.text(facts, "hash") != expected:
+        if strict_json.text(facts, "hash") != expected:
             yield fault(entry.where, "frozen_hash")
     elif entry.kind == "round.counted":
         entries.counted = entry
     elif entry.kind == "round.adopted":
         entries.adopted = entry
     elif entry.kind == "round.tie":
-        entries.tie = shape.mapping(facts, "codes")
+        entries.tie = strict_json.mapping(facts, "codes")
     elif entry.kind == "notice.D3":
         entries.result = entry
 
@@ -87,8 +87,8 @@ def _recount_round(code: str, entries: _RoundEntries) -> Iterator[ReportLine]:
     if frozen is None:
         yield report_unchecked(last.where, "not_frozen", round=code[:64])
         return
-    facts = shape.mapping(frozen.facts)
-    if shape.text(facts, "resolve_by") != "residents":
+    facts = strict_json.mapping(frozen.facts)
+    if strict_json.text(facts, "resolve_by") != "residents":
         yield report_unchecked(last.where, "by_council", round=code[:64])
         return
     if entries.result is None or entries.result.records is None:
@@ -102,7 +102,7 @@ def _recount_round(code: str, entries: _RoundEntries) -> Iterator[ReportLine]:
     try:
         result = count_again(facts, ballots, _get_tie_ranks(entries))
     except (Refused, ValueError):
-        raise shape.Malformed("projects") from None
+        raise strict_json.Malformed("projects") from None
     if result.needs_lot:
         yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])
         return
@@ -117,7 +117,7 @@ def _get_tie_ranks(entries: _RoundEntries) -> dict[str, int] | None:
     if entries.tie is None:
         return None
     order = entries.lots.get("\n".join(sorted(entries.tie)), [])
-    return {shape.text(entries.tie, draw_code): rank for rank, draw_code in enumerate(order, 1)}
+    return {strict_json.text(entries.tie, draw_code): rank for rank, draw_code in enumerate(order, 1)}
 
 
 def _compare_result(
@@ -126,14 +126,16 @@ def _compare_result(
     """Compare every published figure about a round's result with the recount `expected`."""
     if entries.counted is not None:
         facts, where = entries.counted.facts, entries.counted.where
-        result = shape.mapping(facts, "result")
-        yield from _check_figure(where, code, "ballots", shape.number(facts, "ballots"), expected.ballots)
+        result = strict_json.mapping(facts, "result")
+        yield from _check_figure(
+            where, code, "ballots", strict_json.number(facts, "ballots"), expected.ballots
+        )
         for field_name in ("order", "votes", "spent", *(["scores"] if "scores" in result else [])):
             yield from _check_figure(
                 where, code, field_name, result.get(field_name), getattr(expected, field_name)
             )
         yield from _check_figure(where, code, "winners", result.get("winners"), expected.winners)
-        score = shape.mapping(facts, "least").get("score")
+        score = strict_json.mapping(facts, "least").get("score")
         if min_score is not None or score is not None:
             yield from _check_figure(
                 where, code, "least", score, None if min_score is None else str(min_score)
@@ -141,16 +143,16 @@ def _compare_result(
     if entries.adopted is not None:
         facts, where = entries.adopted.facts, entries.adopted.where
         yield from _check_figure(
-            where, code, "winners", shape.number(facts, "winners"), len(expected.winners)
+            where, code, "winners", strict_json.number(facts, "winners"), len(expected.winners)
         )
-        yield from _check_figure(where, code, "spent", shape.number(facts, "spent"), expected.spent)
+        yield from _check_figure(where, code, "spent", strict_json.number(facts, "spent"), expected.spent)
     assert entries.result is not None and entries.frozen is not None and entries.frozen.facts is not None
     facts, where = entries.result.facts, entries.result.where
     yield from _check_figure(where, code, "ballots", facts and facts.get("ballots"), expected.ballots)
     yield from _check_figure(
         where, code, "frozen_hash", facts and facts.get("frozen_hash"), entries.frozen.facts.get("hash")
     )
-    lines = {shape.text(line, "code"): line for line in shape.get_list(facts, "projects")}
+    lines = {strict_json.text(line, "code"): line for line in strict_json.get_list(facts, "projects")}
     yield from _check_figure(where, code, "projects", sorted(lines), sorted(expected.votes))
     for project, line in lines.items():
         published = (line.get("votes"), line.get("funded"), line.get("cost"))

@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta, timezone
 from html import escape
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import RedactedText
+from micro_projects.disclosure.facts.redactable_parts import RedactedText
 
 CHINA = timezone(timedelta(hours=8))
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)", re.ASCII)

@@ -13,7 +13,7 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import put_together
+from micro_projects.disclosure.facts.redactable_parts import put_together
 from micro_projects.verification.verifying.readable.facts import (
     FactRenderer,
     format_instant,
@@ -190,7 +190,8 @@ def _render_notices(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str,
             ends = period.get("ends_at")
             rows.append(
                 [
-                    f"{_name_kind(disclosure, vocabulary)} {escape(str(disclosure.facts.get('notice', '')))}<br>{disclosure.link}",
+                    f"{_name_kind(disclosure, vocabulary)} "
+                    f"{escape(str(disclosure.facts.get('notice', '')))}<br>{disclosure.link}",
                     format_instant(disclosure.issued_at),
                     escape(str(period.get("days") or "没有公示期")),
                     format_instant(datetime.fromisoformat(ends), is_deadline=True) if ends else "",

@@ -99,7 +99,9 @@ class Bundle:
                 yield RawEntry(index, path, broken.fault)
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `BrokenFile` if `file` points elsewhere."""
+        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `BrokenFile` if `file` points
+        elsewhere.
+        """
         path = f"parts/{index}/{name}"
         if file != path:
             raise BrokenFile(self.where(log, path), "part_elsewhere", file=file)

@@ -9,7 +9,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from micro_projects.kernel.tlog import tiles
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.limits import (
     LONGEST,
     MOST_ARCHIVE,
@@ -22,7 +22,7 @@ from micro_projects.verification.verifying.limits import (
     MOST_REDIRECTS,
     TIMEOUT,
 )
-from micro_projects.verification.verifying.reading import bounded
+from micro_projects.verification.verifying.reading import bounded_http
 from micro_projects.verification.verifying.reading.bundle import Bundle
 from micro_projects.verification.verifying.reading.record import (
     LOG_NAME,
@@ -110,17 +110,17 @@ class Site:
                 raise BrokenFile(path, "redirected")
         raise BrokenFile(path, "redirected")
 
-    def _once(self, address: str, max_bytes: int, accept: str) -> bounded.HttpResponse:
+    def _once(self, address: str, max_bytes: int, accept: str) -> bounded_http.HttpResponse:
         """Send one GET request within the remaining byte budget. Raises `BrokenFile` or `Unreadable` on failure."""
         try:
-            response = bounded.send_request(
+            response = bounded_http.send_request(
                 self._client, "GET", address, most=min(max_bytes, self._left), seconds=LONGEST, accept=accept
             )
-        except bounded.ResponseTooLarge:
+        except bounded_http.ResponseTooLarge:
             if max_bytes < self._left:
                 raise BrokenFile(address, "file_too_large", size=f"> {max_bytes}", most=max_bytes) from None
             raise Unreadable(self.base, "too_large", most=MOST_FETCHED) from None
-        except bounded.ResponseTooSlow:
+        except bounded_http.ResponseTooSlow:
             raise Unreadable(address, "no_answer", kind="timeout") from None
         except (httpx.HTTPError, httpx.InvalidURL, UnicodeError) as error:
             raise Unreadable(address, "no_answer", kind=type(error).__name__) from None
@@ -147,17 +147,17 @@ class Server:
         self._notes: dict[str, bytes] = {}
         try:
             raw = site.get("/log", MOST_DISCLOSURE, "application/json")
-            response = shape.load(raw)
+            response = strict_json.load(raw)
             log_infos = [
-                shape.mapping(log_info) for log_info in (response if isinstance(response, list) else [])
+                strict_json.mapping(log_info) for log_info in (response if isinstance(response, list) else [])
             ]
-            logs = {shape.text(log_info, "id") for log_info in log_infos}
+            logs = {strict_json.text(log_info, "id") for log_info in log_infos}
             self.unsigned = sorted(
-                {shape.text(log_info, "id") for log_info in log_infos if log_info.get("size") == 0}
+                {strict_json.text(log_info, "id") for log_info in log_infos if log_info.get("size") == 0}
             )
         except BrokenFile as broken:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
-        except shape.Malformed as error:
+        except strict_json.Malformed as error:
             raise Unreadable(site.base + "/log", "malformed", key=error.key) from None
         self._logs = sorted(logs, key=succession_sort_key) if not only or only in logs else []
         while self._logs and self._logs[-1] in self.unsigned:

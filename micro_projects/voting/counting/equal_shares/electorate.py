@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
-from micro_projects.voting.counting.standing import Rule
+from micro_projects.voting.counting.rule_types import Rule
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from fractions import Fraction
 from typing import Any, Protocol
 
-from micro_projects.voting.counting.equal_shares import plain as equal_shares_plain
-from micro_projects.voting.counting.equal_shares.course import Run, SharesRun
+from micro_projects.voting.counting.equal_shares import plain
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
+from micro_projects.voting.counting.equal_shares.purchase_loop import Run, SharesRun
 from micro_projects.voting.counting.round_data import RoundData
-from micro_projects.voting.counting.standing import Rule
+from micro_projects.voting.counting.rule_types import Rule
 
 MOST_VOTERS = 2**52
 """The largest voter count handled with floats, which hold it exactly; above it, plain fractions are used."""
@@ -42,9 +42,9 @@ def shares_of(data: RoundData, rule: Rule) -> SharesBackend:
     electorate = Electorate.of(data, rule)
     if electorate.voters <= MOST_VOTERS:
         try:
-            from micro_projects.voting.counting.equal_shares import numpy as equal_shares_numpy
+            from micro_projects.voting.counting.equal_shares import numpy
         except ImportError:  # Without numpy the result is the same, only slower.
             pass
         else:
-            return equal_shares_numpy.Shares.of(data, electorate)
-    return equal_shares_plain.Shares.of(data, electorate)
+            return numpy.Shares.of(data, electorate)
+    return plain.Shares.of(data, electorate)

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from micro_projects.voting.counting.equal_shares.course import Run
 from micro_projects.voting.counting.equal_shares.engine import SharesBackend, shares_of
+from micro_projects.voting.counting.equal_shares.purchase_loop import Run
 from micro_projects.voting.counting.equal_shares.trace import ProjectPosition, SupporterFunds, Trace
 from micro_projects.voting.counting.rules import Count
 

@@ -12,14 +12,14 @@ from dataclasses import dataclass
 from fractions import Fraction
 from math import floor
 
-from micro_projects.voting.counting.equal_shares.course import RunPurchase, SharesRun
+from micro_projects.voting.counting.budget_state import AllocationStep, BudgetState, Terms, spend
+from micro_projects.voting.counting.equal_shares.add1 import Add1Result, RunFunction, run_add1
 from micro_projects.voting.counting.equal_shares.engine import SharesBackend, shares_of
-from micro_projects.voting.counting.equal_shares.levels import Add1Result, RunFunction, run_add1
+from micro_projects.voting.counting.equal_shares.purchase_loop import RunPurchase, SharesRun
 from micro_projects.voting.counting.equal_shares.ties import completion_ties, decided_ties
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
-from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms, spend
 from micro_projects.voting.counting.round_data import Number, Project
-from micro_projects.voting.counting.standing import Allocation, ScoredRound
+from micro_projects.voting.counting.rule_types import Allocation, ScoredRound
 from micro_projects.voting.counting.ties import Tie
 
 
@@ -159,8 +159,8 @@ class Method:
         return steps
 
     def _completion(self, bought_indexes: Sequence[int], rank: Sequence[int]) -> Completion:
-        """Run the greedy completion on the projects not bought (`bought_indexes` are bought), with the leftover budget and
-        allowance.
+        """Run the greedy completion on the projects not bought (`bought_indexes` are bought), with the leftover
+        budget and allowance.
         """
         scored = self.standing
         bought = {

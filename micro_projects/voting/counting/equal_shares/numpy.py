@@ -30,8 +30,14 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from micro_projects.voting.counting.equal_shares.course import Bound, PriceBounds, Run, RunPurchase, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
+from micro_projects.voting.counting.equal_shares.purchase_loop import (
+    Bound,
+    PriceBounds,
+    Run,
+    RunPurchase,
+    SharesRun,
+)
 from micro_projects.voting.counting.round_data import RoundData
 
 Floats = NDArray[np.float64]

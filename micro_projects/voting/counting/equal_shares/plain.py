@@ -6,8 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 
-from micro_projects.voting.counting.equal_shares.course import Bound, PriceBounds, Run, RunPurchase, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate, list_supported_projects
+from micro_projects.voting.counting.equal_shares.purchase_loop import (
+    Bound,
+    PriceBounds,
+    Run,
+    RunPurchase,
+    SharesRun,
+)
 from micro_projects.voting.counting.round_data import RoundData
 
 

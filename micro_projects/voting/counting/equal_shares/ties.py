@@ -20,11 +20,11 @@ from fractions import Fraction
 from itertools import groupby
 from typing import Protocol
 
-from micro_projects.voting.counting.equal_shares.course import TieBreak
-from micro_projects.voting.counting.equal_shares.levels import Add1Result
+from micro_projects.voting.counting.equal_shares.add1 import Add1Result
+from micro_projects.voting.counting.equal_shares.purchase_loop import TieBreak
 from micro_projects.voting.counting.equal_shares.trace import Completion
-from micro_projects.voting.counting.standing import ScoredRound
-from micro_projects.voting.counting.tied import ties_that_mattered
+from micro_projects.voting.counting.greedy_ties import ties_that_mattered
+from micro_projects.voting.counting.rule_types import ScoredRound
 from micro_projects.voting.counting.ties import Tie, TieRule
 
 MOST_TRIALS = 60

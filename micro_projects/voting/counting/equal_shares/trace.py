@@ -2,7 +2,8 @@
 
 `Allocation.trace` is a `Trace` under the Equal Shares rules and None under the greedy rules. Every voter starts
 with `start`. At each purchase a supporter pays `price`, or their whole balance if that is less, so every balance
-follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `SupporterFunds` and `ProjectPosition`.
+follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `SupporterFunds` and
+`ProjectPosition`.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from fractions import Fraction
 
-from micro_projects.voting.counting.purse import BudgetState, Terms
+from micro_projects.voting.counting.budget_state import BudgetState, Terms
 from micro_projects.voting.counting.round_data import Number, Project
 
 

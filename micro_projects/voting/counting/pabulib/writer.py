@@ -1,7 +1,7 @@
 """Write a counted round as a ``.pb`` file that Pabulib's checker accepts.
 
 Under the greedy rules, projects are listed in rank order with ties already broken, because the checker breaks ties
-by file order. Parameters that the format has no keys for go in the comment (told_terms.py).
+by file order. Parameters that the format has no keys for go in the comment (declared_terms.py).
 """
 
 from __future__ import annotations
@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from fractions import Fraction
 from math import ceil, floor
 
+from micro_projects.voting.counting.declared_terms import DeclaredTerms, comment
 from micro_projects.voting.counting.figures import decimal
-from micro_projects.voting.counting.pabulib.agrees import ExportedFigures, choose_rule_name
 from micro_projects.voting.counting.pabulib.format import (
     COMPUTED,
     LISTS,
@@ -28,10 +28,10 @@ from micro_projects.voting.counting.pabulib.format import (
     require_writable,
 )
 from micro_projects.voting.counting.pabulib.reading import WITHDRAWN_COST
+from micro_projects.voting.counting.pabulib.rule_names import ExportedFigures, choose_rule_name
 from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
+from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import Count
-from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.told_terms import DeclaredTerms, comment
 
 VOTE_TYPES = {"approval": "approval", "ranked": "ordinal", "points": "scoring"}
 OWN_COLUMNS = ("project_id", "cost", "votes", "score", "name", "selected")

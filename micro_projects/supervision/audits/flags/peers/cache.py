@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from flask import current_app
 
-from micro_projects.supervision.audits.flags.peers.checks import find_leads
+from micro_projects.supervision.audits.flags.peers.catalogue import find_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_records
 from micro_projects.supervision.audits.flags.peers.rows import Lead
 from micro_projects.supervision.audits.flags.period import Period

@@ -20,18 +20,18 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.bank.models import PayeeAccount
+from micro_projects.execution.contractors.models import Contractor, ContractorMatchHash
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.firms.models import Contractor, ContractorMatchHash
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest
@@ -42,7 +42,7 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.settlement.models import PenaltyWaiver
 from micro_projects.extensions import db
-from micro_projects.proposals.points.models import ProposalPoint
+from micro_projects.proposals.locations.models import ProposalPoint
 from micro_projects.proposals.proposal.models import Decision, Proposal, Screening
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.money_queries import list_bids

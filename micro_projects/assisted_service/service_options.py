@@ -1,0 +1,236 @@
+"""The links and buttons offered for a resident at the counter."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from micro_projects.assisted_service import queries
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.roll.search import Hit
+from micro_projects.community.people.rules import Ties, may_help
+from micro_projects.community.places.models import Place
+from micro_projects.disclosure.notices import display
+from micro_projects.neighbourhood.service_requests import page_queries as service_request_page_queries
+from micro_projects.neighbourhood.service_requests.rules import STATES
+from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
+from micro_projects.proposals.proposal.transitions import is_worker
+from micro_projects.voting.codes import queries as code_queries
+from micro_projects.voting.rounds import pages as round_pages
+from micro_projects.voting.rounds.models import Round
+from micro_projects.web.context import get_actor
+from micro_projects.web.optimistic_lock import SHOWN, hash_version
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceOption:
+    """One available action: a button that posts `fields`, or a link if there are none."""
+
+    label: str
+    url: str
+    about: str = ""
+    fields: Mapping[str, str] = field(default_factory=dict)
+    until: datetime | None = None
+    file: bool = False
+    """Whether the response is a file download."""
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """A titled group of actions; `none` is shown when it is empty."""
+
+    title: str
+    ways: Sequence[ServiceOption]
+    none: str = ""
+    cut: bool = False
+    """There are more than the page lists."""
+    further: str = ""
+    """The URL of the longer list; empty if search must be used."""
+
+
+def list_option_groups(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
+    """Return the groups of actions that service counter staff can take for a resident: voting, proposals,
+    objections, service requests and account help. An administrator gets only account and roll actions.
+    """
+    if not is_worker(get_actor(), place.path):
+        return _build_account_groups(place, who, now)
+    groups = [
+        _build_voting_group(place, who, now),
+        *_build_service_request_group(place, who),
+        *_build_proposal_groups(place, who, now),
+        _build_need_group(place, who),
+    ]
+    if place.uses("mediation"):
+        url = url_for("neighbourhood.request_mediation", place=place.code, resident=who.entry.code)
+        groups.append(Group(_("人民调解"), [ServiceOption(_("申请调解"), url)]))
+    limit = queries.ASKED_FOR if more else queries.LISTED
+    more_url = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
+    running_notices = queries.notices(people_queries.list_ancestor_paths(place.path), now, limit + 1)
+    groups.append(
+        Group(
+            _("提异议"),
+            [
+                ServiceOption(
+                    display.title(notice),
+                    url_for("notices.enter_form", code=notice.code, resident=who.entry.code),
+                    until=notice.ends_at,
+                )
+                for notice in running_notices[:limit]
+            ],
+            _("现在没有在公示的事项。"),
+            cut=len(running_notices) > limit,
+            further=more_url,
+        )
+    )
+    projects = service_request_page_queries.reportable(place.id, limit + 1)
+    groups.append(
+        Group(
+            _("反映问题"),
+            [
+                ServiceOption(
+                    _("身边的事：灯坏了、垃圾没人收"),
+                    url_for("neighbourhood.trouble", place=place.code, resident=who.entry.code),
+                ),
+                *(
+                    ServiceOption(
+                        project.title,
+                        url_for("neighbourhood.report", about=project.code, resident=who.entry.code),
+                    )
+                    for project in projects[:limit]
+                ),
+            ],
+            cut=len(projects) > limit,
+            further=more_url,
+        )
+    )
+    return [*groups, *_build_account_groups(place, who, now)]
+
+
+def _build_service_request_group(place: Place, resident: Hit) -> Iterator[Group]:
+    """Yield the group of the resident's open service requests, if there are any."""
+    options = [
+        ServiceOption(
+            service_request.about_title,
+            url_for("neighbourhood.matter", code=service_request.code, resident=resident.entry.code),
+            f"{service_request.code} · {_(STATES[service_request.state])}",
+        )
+        for service_request in service_request_page_queries.at_counter(
+            resident.entry.person_id, place.id, get_actor().id
+        )
+    ]
+    if options:
+        yield Group(_("反映过的事：看进展，说解决了没有"), options)
+
+
+def _build_need_group(place: Place, resident: Hit) -> Group:
+    """Return the service counter's action group for registering a resident's need for neighbourhood help."""
+    url = url_for("neighbourhood.register_need", place=place.code, resident=resident.entry.code)
+    return Group(_("邻里互助"), [ServiceOption(_("登记需要什么，请单位来办"), url)])
+
+
+def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
+    """Yield the action groups for the resident's proposals, new proposals and seconding."""
+    year = queries.open_year(place.id, now)
+    if year is None:
+        yield Group(_("提案和附议"), [], _("现在不在提案征集期。"))
+        return
+    cycle, window = year
+    proposals = queries.proposals(resident.entry)
+    drafts = [
+        ServiceOption(_("继续填写：%(title)s", title=proposal.title), f"/proposals/{proposal.code}/edit")
+        for proposal in proposals
+        if proposal.state == "draft"
+    ]
+    own_proposals = [
+        ServiceOption(
+            proposal.title,
+            f"/proposals/{proposal.code}",
+            f"{proposal.code} · {_(PROPOSAL_STATES[proposal.state])}",
+        )
+        for proposal in proposals
+        if proposal.author_id == resident.entry.person_id and proposal.state != "draft"
+    ]
+    if own_proposals:
+        yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own_proposals)
+    in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
+    new_url = url_for("proposals.new", place=place.code, year=cycle.slug, resident=resident.entry.code)
+    proposing = [ServiceOption(_("提交一个提案"), new_url, until=window.ends_at if in_time else None)]
+    yield Group(_("提案"), [*proposing, *drafts])
+    yield Group(
+        _("附议"),
+        [
+            ServiceOption(
+                _("附议：%(title)s", title=proposal.title),
+                url_for("counter.second", place=place.code, code=resident.entry.code),
+                fields={"proposal": proposal.code, SHOWN: hash_version(proposal.version)},
+            )
+            for proposal in proposals[: queries.LISTED]
+            if proposal.author_id != resident.entry.person_id
+        ],
+        _("没有还能附议的提案，或者都附议过了。"),
+        cut=len(proposals) > queries.LISTED,
+    )
+
+
+def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
+    """Return the group of voting actions for the resident in the community's open rounds."""
+    options: list[ServiceOption] = []
+    empty_text = _("现在没有投票。")
+    for round_, booths in queries.open_rounds(place.id, now).items():
+        voter = next(iter(code_queries.voters(round_.id, code=resident.entry.code)), None)
+        if voter is None:
+            empty_text = _("不在这一轮的投票名册上；名册在投票冻结时已经确定。")
+        elif voter.channel == "paper":
+            empty_text = _("已经交过纸质选票。")
+        else:
+            options += _build_voting_options(round_, resident, booths)
+            empty_text = _("正在投票，但现在不能在窗口投；请居民登录以后自己投，没有账号的先开通。")
+    return Group(_("投票"), options, empty_text)
+
+
+def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[ServiceOption]:
+    """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
+    way.
+    """
+    title, allowed, entry = round_pages.title_of(round_), round_.channels.split(), resident.entry.code
+    code = round_.code
+    if "paper" in allowed:
+        url = url_for("voting.paper_find", code=code)
+        yield ServiceOption(_("登记交票"), url, title, {"who": entry}, round_.closes_at)
+    for number in booths:
+        url = url_for("voting.check_in", code=code, number=number)
+        yield ServiceOption(_("签到并发放现场码"), url, title, {"entry": entry}, round_.closes_at)
+    if "letter_code" in allowed:
+        url = url_for("voting.print_one", code=code)
+        yield ServiceOption(
+            _("打印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True
+        )
+
+
+def _build_account_groups(place: Place, resident: Hit, now: datetime) -> list[Group]:
+    """Return the service counter's action groups for a resident's account activation, password reset and roll
+    entry.
+
+    Accounts of role holders may need an administrator.
+    """
+    correction = ServiceOption(
+        _("更正信息、移出名册"),
+        url_for("people.roll_entry", place=place.code, code=resident.entry.code, mend=1),
+    )
+    if not may_help(
+        get_actor(), place.path, Ties(queries.offices(resident.entry.person_id, now), place.path)
+    ):
+        explanation = _("这位居民有任职，请找管理员办理。")
+        return [Group(_("账号和名册"), [correction]), Group(_("开通账号、重设密码"), [], explanation)]
+    slip = url_for("people.print_slip", place=place.code, token=resident.token)
+    label = _("忘记密码：打印一张新的激活单") if resident.login else _("开通账号：打印激活单")
+    options = [ServiceOption(label, slip, fields={"seen": "1"}, file=True)]
+    if activation_queries.reached_by([resident.entry.person_id]):
+        url = url_for("people.send_code", place=place.code, token=resident.token)
+        options.append(ServiceOption(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
+    return [Group(_("账号和名册"), [*options, correction])]

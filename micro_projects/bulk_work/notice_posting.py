@@ -1,0 +1,75 @@
+"""The table for reporting that printed notices were posted on a board."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from micro_projects.bulk_work.table import BulkTable, Row, RowForm
+from micro_projects.disclosure.boards.queries import boards
+from micro_projects.disclosure.forms import ReportPosted
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.notices.actions import report_posted
+from micro_projects.disclosure.task_queries import list_board_tasks
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.forms import (
+    Form,
+)
+
+
+class PostingTable(BulkTable[Notice]):
+    """Reports several notices with one photo of the board."""
+
+    title = N_("批量登记张贴")
+    introduction = N_("贴在同一处的公示，拍一张都看得见的照片，一起登记。点编号可以打印。")
+    permission = "notice.report_posted"
+    record_endpoint = "notices.report_form"
+    record_heading = N_("公示")
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create the form for the board and photo, suggesting the board used last."""
+        self.boards = boards(self.cycle.place_id)
+        self.shared = ReportPosted(board=next(iter(self.boards), ""))
+        return {_("共同的内容"): self.shared}
+
+    def load_records(self) -> Mapping[str, Notice]:
+        """Return the batch's notices that have a period."""
+        self.to_post = {
+            task.notice.id for task in list_board_tasks(self.by, self.now) if task.what in ("post", "new")
+        }
+        query = select(Notice).where(Notice.cycle_id == self.cycle.id, Notice.ends_at.is_not(None))
+        query = query.order_by(Notice.id.not_in(self.to_post), Notice.id)
+        return {notice.code: notice for notice in db.session.scalars(query)}
+
+    def is_waiting(self, record: Notice) -> bool:
+        """Return whether the notice is running. One that is already posted may go on a second board."""
+        return record.ends_at is not None and record.ends_at > self.now
+
+    def get_version(self, record: Notice) -> str:
+        """Return the end of the period, which is printed on the sheet."""
+        return str(record.ends_at)
+
+    def build_row(self, record: Notice) -> Row[Notice]:
+        """Create a notice's row."""
+        assert record.ends_at is not None
+        return Row(
+            record,
+            record.code,
+            display.title(record),
+            url_for("notices.sheet", code=record.code),
+            _("到%(end)s为止", end=last_minute(record.ends_at)),
+            RowForm(prefix=record.code),
+            "" if record.id in self.to_post else _("已经登记过张贴；又贴了一处的才勾选。"),
+        )
+
+    def save_row(self, record: Notice, form: RowForm, now: datetime) -> None:
+        """Report the notice as posted."""
+        photo_id = self.attach(self.shared.photo, self.shared.photo_alt.data, now, public=True)
+        report_posted(self.by, record, self.shared.board.data, photo_id, now)

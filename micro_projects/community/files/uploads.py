@@ -1,0 +1,172 @@
+"""Validate, re-encode and store uploads. This is slow and handles untrusted input, so it runs outside write
+transactions.
+
+A photo is decoded in a separate process and re-encoded in three widths, so no original bytes, EXIF or hidden
+payload is stored. A document is stored unchanged and only served as a download.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, replace
+from io import BytesIO
+from typing import IO, Any
+from zipfile import BadZipFile, ZipFile
+
+from micro_projects.community.files import decoder_sandbox, exif, rules, storage
+from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
+from micro_projects.kernel.refusal import Refusal, Refused, require
+from micro_projects.web.preview import PreviewRequired
+from micro_projects.web.transactions import may_be_written
+
+
+@dataclass(frozen=True, slots=True)
+class StoredUpload:
+    """A validated upload that is in the storage under `token` but has no database row yet."""
+
+    token: str
+    media: str
+    size: int
+    sha256: bytes
+    width: int | None = None
+    height: int | None = None
+    came_back: bool = False
+    """Whether an earlier submission stored it.
+
+    A row may reference it by now, so only the daily sweep may delete it.
+    """
+    perceptual_hash: str | None = None
+
+    def known(self) -> dict[str, str | int | None]:
+        """Serialise the upload's details for a form to carry to its next submission."""
+        return {**asdict(self), "sha256": self.sha256.hex()}
+
+    @classmethod
+    def again(cls, known: Mapping[str, Any]) -> StoredUpload:
+        """Rebuild a stored upload from the details that a resubmitted form carried, marking it as left by an
+        earlier submission.
+        """
+        return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
+
+
+def prepare(stream: IO[bytes]) -> StoredUpload:
+    """Validate a photo or PDF by its content and store it. Raises `Refused` if it is unacceptable.
+
+    Call it before `begin_write`, `actions.attach_file` inside, and `discard` if the transaction fails (or use
+    `discard_on_failure`).
+    """
+    return prepare_with_exif(stream)[0]
+
+
+def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
+    """Validate and store an uploaded photo or PDF; return the stored upload and the photo's capture time and
+    position. Raises `Refused` if it is unacceptable.
+    """
+    body = stream.read(rules.MOST_BYTES + 1)
+    require(body, rules.EMPTY)
+    require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
+    kind = rules.kind_of(body[:16])
+    if kind == "pdf":
+        require(rules.is_complete_pdf(body), rules.NOT_A_DOCUMENT)
+        require(not rules.active_pdf(body), rules.ACTIVE_DOCUMENT)
+        return _store_upload(DOCUMENT, {"document": body}, body), exif.NOTHING
+    photo = decoder_sandbox.decode_photo(body)
+    largest = photo.files[str(rules.WIDTHS[-1])]
+    stored = _store_upload(PHOTO, photo.files, largest, photo.width, photo.height)
+    return replace(stored, perceptual_hash=photo.perceptual_hash), exif.parse_tags(photo.exif)
+
+
+def prepare_photo(stream: IO[bytes]) -> StoredUpload:
+    """Validate and store a photo. Raises `Refused` for any other file."""
+    _require_file_kind(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
+    return prepare(stream)
+
+
+def prepare_document(stream: IO[bytes]) -> StoredUpload:
+    """Validate and store a PDF. Raises `Refused` for any other file."""
+    _require_file_kind(stream, ("pdf",), rules.NOT_A_DOCUMENT)
+    return prepare(stream)
+
+
+def prepare_table(stream: IO[bytes]) -> StoredUpload:
+    """Validate and store a PDF, or an XLSX without macros or embedded objects.
+
+    Raises `Refused` for any other file.
+    """
+    start = stream.read(4)
+    stream.seek(0)
+    if start != b"PK\x03\x04":
+        return prepare_document(stream)
+    body = stream.read(rules.MOST_BYTES + 1)
+    require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
+    try:
+        with ZipFile(BytesIO(body)) as archive:
+            names = {member.lower() for member in archive.namelist()}
+    except (BadZipFile, ValueError) as error:
+        raise Refused(rules.NOT_A_TABLE) from error
+    has_active_content = any(
+        "vbaproject" in name or "/activex/" in name or "/embeddings/" in name for name in names
+    )
+    require("xl/workbook.xml" in names and not has_active_content, rules.NOT_A_TABLE)
+    return prepare_as(WORKBOOK, body)
+
+
+def prepare_as(media: str, body: bytes) -> StoredUpload:
+    """Store a document that the caller has validated as `media` (a key of `SUFFIXES`).
+
+    Raises `Refused` if it is empty or too big.
+    """
+    require(body, rules.EMPTY)
+    require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
+    return _store_upload(media, {"document": body}, body)
+
+
+def prepare_copy(photo: File) -> StoredUpload:
+    """Copy a stored photo to a new token, for another subject. Raises `FileNotFoundError` if it is lost."""
+    pictures = {str(width): storage.read(photo.token, str(width)) for width in rules.WIDTHS}
+    stored = _store_upload(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
+    return replace(stored, perceptual_hash=photo.perceptual_hash)
+
+
+def discard(*prepared: StoredUpload | None) -> None:
+    """Delete stored uploads whose transaction failed, except those carried over from an earlier submission."""
+    for upload in prepared:
+        if upload is not None and not upload.came_back:
+            storage.discard(upload.token)
+
+
+@contextmanager
+def discard_on_failure(*prepared: StoredUpload | None) -> Iterator[None]:
+    """Wrap a write transaction and delete the uploads if it fails.
+
+    Not for forms that are redisplayed with their files.
+    """
+    try:
+        yield
+    except PreviewRequired:  # preview: the confirmation still needs the files
+        raise
+    except BaseException as error:
+        if not may_be_written(error):  # a row may reference them; real orphans are swept after a day
+            discard(*prepared)
+        raise
+
+
+def _require_file_kind(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
+    """Raise `Refused` unless the upload's detected type is one of `kinds`; rewinds the stream."""
+    head = stream.read(16)
+    stream.seek(0)
+    require(head, rules.EMPTY)
+    require(rules.kind_of(head) in kinds, refusal)
+
+
+def _store_upload(
+    media: str, bodies: dict[str, bytes], main: bytes, width: int | None = None, height: int | None = None
+) -> StoredUpload:
+    """Store an upload's files (photo sizes or the document, by name) under a new token and return its details; size
+    and hash are those of `main`.
+    """
+    token = storage.new_token()
+    storage.write(token, bodies)
+    return StoredUpload(token, media, len(main), hashlib.sha256(main).digest(), width, height)

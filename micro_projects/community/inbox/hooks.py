@@ -1,0 +1,86 @@
+"""Event listeners that notify followers and account holders."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, url_for
+from markupsafe import Markup
+from sqlalchemy import func, literal, select
+
+from micro_projects.community.audit_trail import interested_parties
+from micro_projects.community.inbox import actions, queries
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.kernel.actor import UNREAD, Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
+from micro_projects.web.i18n.messages import Sentence, build_message
+
+MOVED = N_("您关注的提案《%(title)s》有新进展，请打开看看。")
+MENDED = N_("社区窗口更正了您在名册上的信息。不是您要求的，请马上告诉社区。")
+ON_NOTICE = N_("您关注的“%(title)s”有新的公示；有不同意见，公示期内可以提出异议。")
+
+
+def notify_of_disclosure(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
+    """Send the summary of a new public log entry to its subject's followers, except for public notices, which have
+    their own notification.
+    """
+    if not kind.startswith("notice."):
+        actions.send_to_followers(ref, sentence, now)
+
+
+def notify_of_roll_correction(person_id: int, now: datetime) -> None:
+    """Notify a resident that staff corrected their roll entry."""
+    actions.send_notification(
+        [person_id], build_message(MENDED, alert=True), url_for("people.roll_check"), now, at_once=True
+    )
+
+
+def notify_of_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
+    """Notify the followers of a new notice's subjects, except interested parties, who are notified separately."""
+    with queries.preload_followers([ref.id for ref in subjects]), actions.batch_notifications():
+        followed_subjects = [ref for ref in subjects if queries.followers(ref.id)]
+        titles, interested_ids = (
+            queries.titles(followed_subjects),
+            interested_parties.find_by_subject(followed_subjects),
+        )
+        for ref in followed_subjects:
+            already_notified = interested_ids.get(ref.id, ())
+            actions.send_to_followers(
+                ref, build_message(ON_NOTICE, title=titles[ref.id]), now, told=already_notified
+            )
+
+
+def notify_of_transition(proposal: Any, act: str, now: datetime) -> None:
+    """Notify a proposal's followers of a transition, except its author, who is notified separately."""
+    actions.send_to_followers(
+        proposal.ref, build_message(MOVED, title=proposal.title), now, told=[proposal.author_id]
+    )
+
+
+def render_follow_button(proposal: Any, actor: Actor | None, now: datetime) -> str:
+    """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
+    if actor is None or actor.person_id is None or not proposal.is_public:
+        return Markup()
+    following = queries.follows(actor.id, proposal.id)
+    return Markup(  # nosec B704 - a template of ours, escaped there
+        render_template("community/follow.html", kind="proposal", code=proposal.code, following=following)
+    )
+
+
+def select_unread_count(person_id: Any) -> Any:
+    """Return the SELECT that adds the unread notification count to the query that loads the signed-in user."""
+    unread_count = select(func.count()).where(
+        Notification.person_id == person_id, Notification.read_at.is_(None)
+    )
+    return select(literal(UNREAD), unread_count.scalar_subquery(), literal(""), literal(0))
+
+
+BINDINGS = (
+    people_hookspecs.resident_corrected.bind(notify_of_roll_correction),
+    people_hookspecs.notify_people.bind(actions.send_notification),
+    people_hookspecs.extend_sign_in_query.bind(select_unread_count),
+)

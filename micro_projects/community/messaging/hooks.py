@@ -1,0 +1,15 @@
+"""Hook implementations of the delivery package."""
+
+from __future__ import annotations
+
+from micro_projects.community.messaging.actions import send_codes, send_phone_code, send_sign_in_code
+from micro_projects.community.messaging.tasks import list_tasks
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.web import hookspecs as web_hookspecs
+
+BINDINGS = (
+    web_hookspecs.list_desk_items.bind("delivery", list_tasks),
+    people_hookspecs.send_activation_codes.bind(send_codes),
+    people_hookspecs.send_phone_code.bind(send_phone_code),
+    people_hookspecs.send_sign_in_code.bind(send_sign_in_code),
+)

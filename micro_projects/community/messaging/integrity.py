@@ -1,0 +1,31 @@
+"""Doctor checks for the delivery channels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from micro_projects.community.messaging import health, queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.check_result import Finding
+
+
+def check_wecom_robots() -> Iterator[Finding]:
+    """Yield a doctor finding for each code in the WECOM_ROBOTS setting (WeCom group webhooks) that is no
+    community's code; none before initial setup.
+    """
+    community_codes = {place.code for place in place_queries.communities()}
+    for code in sorted(queries.robots().keys() - community_codes) if community_codes else ():
+        yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")
+
+
+def check_channels() -> Iterator[Finding]:
+    """Yield a finding for each configured channel that is failing."""
+    for channel, state in sorted(health.list_states().items()):
+        if state.failing_since:
+            since = state.failing_since.isoformat(timespec="minutes")
+            yield Finding(
+                "channels", f"{channel} has been failing since {since}: {state.error_code}; see /delivery"
+            )
+
+
+CHECKS = (check_wecom_robots, check_channels)

@@ -1,0 +1,36 @@
+"""Task list items for notice slips to hand out, and for failing channels."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.messaging import health, notice_slip_queries, undelivered
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tasks import TaskItem
+
+PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请打印通知条送去")
+UNDELIVERED = N_("%(place)s：有居民的个人通知未送达，请打印通知条送去")
+FAILING = N_("通知发不出去，请查看原因")
+
+
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
+    """Return a task list item for each of the worker's communities with paper notice slips to print, due when the
+    earliest announcement expires, and one for administrators while a channel is failing.
+    """
+    paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
+    items_by_place: dict[str, TaskItem] = {}
+    for pending in notice_slip_queries.list_pending_slips(paths, now):
+        facts = {"place": pending.place.name, "number": pending.people}
+        item = TaskItem(
+            PRINT, "delivery.slips", {"place": pending.place.code}, pending.announcement.until, facts
+        )
+        items_by_place.setdefault(pending.place.code, item)
+    for message in undelivered.list_undelivered(paths, now):
+        place = message.place
+        item = TaskItem(UNDELIVERED, "delivery.slips", {"place": place.code}, None, {"place": place.name})
+        items_by_place.setdefault(place.code, item)
+    items = list(items_by_place.values())
+    if actor.paths("admin") and any(state.failing_since for state in health.list_states().values()):
+        items.append(TaskItem(FAILING, "delivery.log", {}))
+    return items

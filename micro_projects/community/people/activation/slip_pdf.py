@@ -1,0 +1,78 @@
+"""Printed activation slips (开通单), four per A4 page, generated in memory and never stored."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any
+
+from flask import current_app
+from flask_babel import gettext as _
+
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.activation.rules import GROUP, LIFE
+from micro_projects.community.people.rules import ROLES
+from micro_projects.community.places.models import Place
+from micro_projects.kernel import base32
+from micro_projects.kernel.hostnames import readable
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.render import draw_qr_code, typeset
+
+ADDRESS = "/activate"
+"""Short, because users type it from paper."""
+
+
+def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
+    """Render a PDF of activation slips for `drawn` (plaintext codes by person id), in that order. Four queries.
+
+    The audit entry for issuing the codes accounts for decrypting the names.
+    """
+    names, logins = queries.secrets(list(drawn), "name"), activation_queries.logins(list(drawn))
+    addresses = activation_queries.whereabouts(list(drawn), now)
+    with force_chinese():
+        data = {**documents.frame(_("开通账号"), place.name, ""), **_build_instructions(now)}
+        data["slips"] = [
+            _build_slip_data(names.get(person_id, ""), logins.get(person_id, ""), code)
+            | {"to": _format_address_line(addresses.get(person_id))}
+            for person_id, code in drawn.items()
+        ]
+    with acquire_slot():
+        return typeset("activation_slips", data, dated=now)
+
+
+def _format_address_line(address: activation_queries.SlipAddress | None) -> str:
+    """Return the slip's address line (household, or area and role), which distinguishes people with the same name."""
+    if address is None:
+        return ""
+    return f"{address.where} · {_(ROLES[address.role])}" if address.role else address.where
+
+
+def _build_slip_data(name: str, login: str, code: str) -> dict[str, Any]:
+    """Return the template data for one activation slip."""
+    grouped = base32.grouped(code, GROUP)
+    lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
+    # A URL fragment is not sent to the server, so the code stays out of logs.
+    qr_code = draw_qr_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
+    return {
+        "name": name,
+        "code": grouped.replace("-", " "),
+        "square": qr_code,
+        "lead": lead or _("用这张纸开通您的账号，密码由您自己定。"),
+    }
+
+
+def _build_instructions(now: datetime) -> dict[str, Any]:
+    """Return the instruction texts printed on every account activation slip, as template data."""
+    display_url = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
+    return {
+        "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=display_url),
+        "square_alt": _("打开开通页面的二维码"),
+        "until": _("%(until)s前有效，只能用一次。", until=last_minute(now + LIFE)),
+        "note": _(
+            "请不要给别人看，也不要拍照发出去。丢了、看不清，带身份证到社区服务窗口再打印，这张就作废。"
+        ),
+    }

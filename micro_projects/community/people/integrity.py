@@ -1,0 +1,205 @@
+"""Doctor checks on people: transitions were made by role holders (invariant 1), nobody is duplicated, and the key
+fits.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import date, datetime
+from typing import NamedTuple
+
+from flask import current_app
+from sqlalchemy import ColumnElement, and_, inspect, select
+
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.community.people import merge_actions, queries
+from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
+from micro_projects.community.places.models import Place
+from micro_projects.db.triggers import MACHINES
+from micro_projects.extensions import db
+from micro_projects.kernel import canonical
+from micro_projects.kernel.check_result import Finding
+from micro_projects.settings import WrongSetting
+from micro_projects.web.formatting import ZONE
+
+CHECK = "1 transitions"
+CAUSES = frozenset({"motion.carry", "motion.lose", "motion.grant", "motion.deny", "objection.uphold"})
+"""Actions whose knock-on transitions are audited under the same person and time, and need no role of their own."""
+STANDS_FOR = {"panel": ("council_member",), "resident": ("worker",)}
+"""Roles that may act for another: council members form panels, and workers assist residents (代办)."""
+ANYBODY = "count"
+BY_ANYBODY = frozenset({"objection", "matter", "partner", "need", "words_review", "forum_participant"})
+"""Kinds for which "resident" means the person concerned, who need not be on the roll."""
+OTHER_KEY = (
+    "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
+    "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
+)
+KEY_LOST = "people_key_lost"
+"""Marker file that an operator creates beside the keys directory to continue without the lost personal data key."""
+
+
+class Step(NamedTuple):
+    """An audited transition made by a person."""
+
+    at: datetime
+    person: int
+    act: str
+    kind: str
+    key: int
+    path: str | None
+    source: str
+    target: str
+
+
+class _Term(NamedTuple):
+    """A dated term in a role, or on the roll (role ``resident``)."""
+
+    role: str
+    path: str
+    since: date
+    until: date | None
+
+
+def check_transition_roles() -> Iterator[Finding]:
+    """Yield a finding for each transition made by someone who lacked a permitted role in that area then.
+
+    Three queries.
+    """
+    steps, terms = list(_load_audited_steps()), _load_terms()
+    causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
+    roles_by_step = {
+        (f"{machine.kind}.{transition.act}", transition.source, transition.target): transition.by
+        for machine in MACHINES.values()
+        for transition in machine.steps
+    }
+    for step in steps:
+        allowed_roles = roles_by_step.get((step.act, step.source, step.target))
+        if (
+            allowed_roles is None
+            or ANYBODY in allowed_roles
+            or ("resident" in allowed_roles and step.kind in BY_ANYBODY)
+        ):
+            continue  # unknown transitions are reported by the audit trail's own check
+        if step.act not in CAUSES and (step.person, step.at) in causes:
+            continue
+        if not _has_role_for_step(terms[step.person], allowed_roles, step):
+            yield Finding(
+                CHECK,
+                f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(allowed_roles)}",
+            )
+
+
+def _has_role_for_step(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
+    """Return whether one of a person's role terms gave them a role in `allowed_roles` at the date and in the area
+    of the audited transition `step`.
+    """
+    roles = allowed_roles.union(*(STANDS_FOR.get(role, ()) for role in allowed_roles))
+    day = step.at.astimezone(ZONE).date()
+    return any(
+        term.role in roles
+        and term.since <= day
+        and (term.until is None or day <= term.until)  # it may have been ended later that day
+        and (step.path is None or step.path.startswith(term.path))
+        for term in terms
+    )
+
+
+def _load_audited_steps() -> Iterator[Step]:
+    """Yield every audited transition made by a person, in order."""
+    query = (
+        select(
+            AuditEntry.at,
+            AuditEntry.person_id,
+            AuditEntry.act,
+            AuditEntry.subject_kind,
+            AuditEntry.subject_id,
+            SubjectRow.path,
+            AuditEntry.facts,
+        )
+        .outerjoin(
+            SubjectRow,
+            and_(SubjectRow.id == AuditEntry.subject_id, SubjectRow.kind == AuditEntry.subject_kind),
+        )
+        .where(*_build_step_conditions())
+        .order_by(AuditEntry.id)
+    )
+    for at, person, act, kind, key, path, facts in db.session.execute(query):
+        parsed_facts = canonical.load(facts.encode())
+        assert person is not None and kind is not None and key is not None
+        if isinstance(parsed_facts, dict) and "from" in parsed_facts and "to" in parsed_facts:
+            yield Step(at, person, act, kind, key, path, str(parsed_facts["from"]), str(parsed_facts["to"]))
+
+
+def _build_step_conditions() -> tuple[ColumnElement[bool], ...]:
+    """Return the conditions that select audit entries for transitions made by people."""
+    return (
+        AuditEntry.person_id.is_not(None),
+        AuditEntry.subject_kind.in_({machine.kind for machine in MACHINES.values()}),
+        AuditEntry.facts.contains('"from":'),
+    )
+
+
+def _load_terms() -> dict[int, list[_Term]]:
+    """Return role and roll terms by person id. Roll terms are loaded only for people who made a transition."""
+    by_person: dict[int, list[_Term]] = defaultdict(list)
+    roles = select(
+        RoleHolding.person_id, RoleHolding.role, Place.path, RoleHolding.from_on, RoleHolding.until_on
+    ).join(Place, Place.id == RoleHolding.place_id)
+    for person, role, path, since, until in db.session.execute(roles):
+        by_person[person].append(_Term(role, path, since, until))
+    rolls = (
+        select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
+        .join(Place, Place.id == RollEntry.place_id)
+        .where(RollEntry.person_id.in_(select(AuditEntry.person_id).where(*_build_step_conditions())))
+    )
+    for person, path, added, removed in db.session.execute(rolls):
+        until = removed.astimezone(ZONE).date() if removed else None
+        by_person[person].append(_Term("resident", path, added.astimezone(ZONE).date(), until))
+    return by_person
+
+
+def one_person_each() -> Iterator[Finding]:
+    """Yield a finding for each person registered more than once, who could vote or sign a payment twice."""
+    for person_ids in merge_actions.doubles():
+        kept_token, *doubles = (person.token for person in queries.persons(person_ids))
+        commands = "; ".join(f"micro-projects people join {kept_token} {double}" for double in doubles)
+        yield Finding("one person", f"one human is registered {len(person_ids)} times: {commands}")
+
+
+def own_key() -> Iterator[Finding]:
+    """Yield a finding unless the master key unwraps both the first and the last person's data key."""
+    if not all(_probe_master_key()):
+        yield Finding("keys", OTHER_KEY)
+
+
+def require_own_key() -> None:
+    """Raise `WrongSetting` if the master key unwraps neither the first nor the last data key, unless `KEY_LOST`
+    exists.
+
+    People added under a wrong key would be duplicated, and unreadable with the right one.
+    """
+    settings = current_app.extensions["settings"]
+    probe_results = _probe_master_key() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
+    db.session.rollback()
+    if probe_results and not any(probe_results) and not (mark := settings.common / KEY_LOST).exists():
+        raise WrongSetting(
+            f"people-1.key in {settings.keys} does not open the personal data in this database: give "
+            "MICRO_PROJECTS_HOME and MICRO_PROJECTS_SHARED as they were, or put the district's key in its place. "
+            f"If that is lost for good, make the empty file {mark}"
+        )
+
+
+def _probe_master_key() -> list[bool]:
+    """Return two flags: whether the master key unwraps the first and the last person's data key; empty if there are
+    no keys.
+    """
+    query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
+    wrapped_keys = [
+        db.session.scalar(query.order_by(ordering))
+        for ordering in (PersonKey.person_id, PersonKey.person_id.desc())
+    ]
+    return [queries.vault().fits(wrapped) for wrapped in wrapped_keys if wrapped]
+
+
+CHECKS = (check_transition_roles, own_key, one_person_each)

@@ -1,0 +1,229 @@
+"""Import a large roll in many short transactions: stage new entries, activate them at once, then update the others.
+
+Staged entries are invisible until all are written. If the process dies, another resumes from the staged entries.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import TypeVar
+
+from sqlalchemy import func, select
+
+from micro_projects.community.people.models import Person, PersonSecret, RollEntry
+from micro_projects.community.people.roll import (
+    blind_index,
+    change_detection,
+    import_actions,
+    import_encryption,
+)
+from micro_projects.community.people.roll.import_comparison import Renewal
+from micro_projects.community.people.roll.import_encryption import PreparedImport, StagedEntries
+from micro_projects.community.people.roll.models import RollImport
+from micro_projects.community.people.roll.rules import TAKEN_OVER, UNDER_WAY
+from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.arguments import renamed
+from micro_projects.kernel.refusal import require
+from micro_projects.web.transactions import begin_write
+
+AT_ONCE = 1000
+"""Most changes applied in one transaction; larger imports are staged."""
+LOT = 100
+"""People written per transaction of a staged import."""
+ALONE = timedelta(minutes=3)
+"""Inactivity after which an import's process is presumed dead."""
+WAITING, LEFT = "正在导入 ", "没有导入"  # zh only
+"""`removed_reason` of staged entries (followed by the import's code), and of abandoned ones."""
+
+T = TypeVar("T")
+
+
+def is_large(found: Renewal) -> bool:
+    """Return whether a roll import has too many changes (over 1,000) for one transaction."""
+    comparison = found.comparison
+    return (
+        len(comparison.new) + len(comparison.gone) + len(comparison.changed) + len(comparison.older) > AT_ONCE
+    )
+
+
+def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImport:
+    """Create and return the progress record of a large roll import; `agreed` holds its further columns.
+
+    Raises `Refused` if the community already has one running.
+    """
+    require(under_way(place.id) is None, UNDER_WAY)
+    roll_import = RollImport(
+        code=secrets.token_urlsafe(9),
+        place_id=place.id,
+        person_id=by.person_id,
+        began_at=now,
+        seen_at=now,
+        **agreed,
+    )
+    db.session.add(roll_import)
+    db.session.flush()
+    return roll_import
+
+
+def under_way(place_id: int) -> RollImport | None:
+    """Return a community's running roll import, or None."""
+    query = select(RollImport).where(RollImport.place_id == place_id, RollImport.ended_at.is_(None))
+    return db.session.scalars(query).first()
+
+
+def find_import(place_id: int, code: str) -> RollImport | None:
+    """Return a community's background roll import by code, or None."""
+    return db.session.scalar(
+        select(RollImport).where(RollImport.place_id == place_id, RollImport.code == code)
+    )
+
+
+@renamed(tell="report")
+class BatchedImport:
+    """Runs the transactions of one large import and holds this process's claim on it."""
+
+    def __init__(
+        self,
+        by: Actor,
+        place: Place,
+        key: int | None = None,
+        report: Callable[[int, int], None] | None = None,
+    ) -> None:
+        """Prepare a large import of a community's resident roll, run by `by` in many short transactions.
+
+        `key` is the id of an existing import record, or None to create one. `report` receives (done, total).
+        """
+        self.by, self.place, self.key = by, place, key
+        self.worker = secrets.token_hex(8)
+        self.report = report or (lambda done, of: None)
+
+    @contextmanager
+    def _act(self) -> Iterator[tuple[RollImport, datetime]]:
+        """Open a write transaction for one step of a large roll import and yield (import record, time), renewing
+        this process's claim.
+
+        Creates the record on first use. Raises `Refused` if the claim was lost.
+        """
+        with begin_write() as now:
+            if self.key is None:
+                self.key = begin(self.by, self.place, now, worker=self.worker).id
+            roll_import = db.session.get_one(RollImport, self.key)
+            require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
+            roll_import.seen_at = now
+            yield roll_import, now
+
+    def take(self) -> bool:
+        """Claim the roll import for this process; return False if it has ended or another live process has it."""
+        with begin_write() as now:
+            roll_import = db.session.get_one(RollImport, self.key)
+            is_claimable = roll_import.ended_at is None and (
+                not roll_import.worker or roll_import.seen_at < now - ALONE
+            )
+            if is_claimable:
+                roll_import.worker, roll_import.seen_at = self.worker, now
+        return is_claimable
+
+    def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
+        """Insert a large roll import's new residents as inactive entries, in many short transactions, skipping
+        those already inserted; return the data for activating them.
+        """
+        incoming = import_encryption.list_incoming(found, arrivals)
+        with self._act() as (roll_import, _now):
+            if roll_import.first_entry is None:
+                roll_import.first_entry = (db.session.scalar(select(func.max(RollEntry.id))) or 0) + 1
+            roll_import.people = len(incoming)
+            staging = StagedEntries(WAITING + roll_import.code, roll_import.first_entry)
+        staged_ids = self._written(staging)
+        missing = [resident for resident in incoming if resident.person_id not in staged_ids]
+        self._leave_out({*staged_ids} - {resident.person_id for resident in incoming}, staging)
+        done, analyzed_count = len(incoming) - len(missing), LOT
+        for batch in _split_into_batches(missing):
+            encrypted = [import_encryption.newcomer(resident) for resident in batch]
+            done += len(batch)
+            with self._act() as (roll_import, now):
+                import_actions.insert_entries(self.by, self.place.id, encrypted, now, staging.mark)
+                roll_import.written = done
+            self.report(done, len(incoming))
+            if done >= analyzed_count * 4:
+                bulk.refresh_statistics(Person, PersonSecret, RollEntry)
+                analyzed_count = done
+        last_audit_id = change_detection.get_last_audit_id()
+        if change_detection.is_unchanged(
+            found.seen
+        ):  # spares the final transaction from scanning every newcomer's audit entry
+            found = replace(found, seen=last_audit_id)
+        stubs = [
+            import_encryption.Newcomer(resident.line, "", resident.person_id, resident.leaves)
+            for resident in incoming
+        ]
+        return PreparedImport(found, stubs, (), leave, staging)
+
+    def _written(self, ahead: StagedEntries) -> set[int | None]:
+        """Return the ids of the people whom this roll import has already inserted as inactive entries."""
+        query = select(RollEntry.person_id).where(
+            RollEntry.place_id == self.place.id,
+            RollEntry.id >= ahead.first_entry,
+            RollEntry.removed_reason == ahead.mark,
+        )
+        return set(db.session.scalars(query))
+
+    def _leave_out(self, persons: set[int | None], ahead: StagedEntries) -> None:
+        """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
+        the meantime.
+        """
+        for batch in _split_into_batches([*persons]):
+            with self._act():
+                waiting = RollEntry.person_id.in_(batch) & (RollEntry.removed_reason == ahead.mark)
+                for entry in db.session.scalars(select(RollEntry).where(waiting)):
+                    entry.removed_reason = LEFT
+
+    def switched(self) -> None:
+        """Record that a large roll import's new entries are now active.
+
+        Call inside the transaction that activates them; raises `Refused` if another process took over.
+        """
+        roll_import = db.session.get_one(RollImport, self.key)
+        require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
+        db.session.flush()
+        roll_import.in_force = change_detection.get_last_audit_id()
+
+    def follow(self, found: Renewal) -> None:
+        """Finish a large roll import: apply its changes to existing residents in batches, skipping those edited by
+        hand since, and mark it as ended.
+        """
+        bulk.refresh_statistics(RollEntry)
+        for batch in _split_into_batches(blind_index.left_behind()):
+            with self._act():
+                blind_index.forget(batch)
+        since = db.session.get_one(RollImport, self.key).in_force or found.seen
+        for changed in _split_into_batches([*found.comparison.changed, *found.comparison.older]):
+            corrections = import_encryption.encrypt_corrections(found, changed)
+            with self._act() as (_import, now):
+                by_hand = change_detection.find_corrected_entries(since)
+                remaining = [
+                    correction for correction in corrections if correction.changed.was.entry_id not in by_hand
+                ]
+                import_actions.apply_corrections(self.by, found.place.id, remaining, now)
+                db.session.flush()
+                since = change_detection.get_last_audit_id()
+        self.end()
+
+    def end(self, why: str = "") -> None:
+        """Mark the roll import as ended if this process holds it; `why` is the refusal code if it failed."""
+        if self.key is not None:
+            with begin_write() as now:
+                roll_import = db.session.get_one(RollImport, self.key)
+                if roll_import.worker == self.worker and roll_import.ended_at is None:
+                    roll_import.ended_at, roll_import.why = now, why
+
+
+def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:
+    """Split a sequence into batches of `LOT` items."""
+    return (items[start : start + LOT] for start in range(0, len(items), LOT))

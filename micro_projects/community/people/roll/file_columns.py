@@ -1,0 +1,79 @@
+"""The columns of a roll file (名册) and their accepted headings."""
+
+from __future__ import annotations
+
+import re
+
+from micro_projects.tables import Column, Table, cell_types
+
+MOST = 200_000
+"""Maximum people per file."""
+
+_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up", "65+": "65_up"}
+_SEXES = {
+    "女": "female",
+    "女性": "female",
+    "f": "female",
+    "男": "male",
+    "男性": "male",
+    "m": "male",
+    "female": "female",
+    "male": "male",
+}
+
+_DWELLING = re.compile(r"(?:[栋幢楼座#]|单元|^\w{1,2}-).{0,8}?(?<!\d)\d{3,4}[室房号]?$")  # zh only
+_GONE = re.compile("已故|去世|死亡|[迁搬][出走离]|注销")  # zh only
+
+ROLL = Table(
+    (
+        Column("name", "姓名", cell_types.NAME, "居民姓名 名字", required=True),
+        Column(
+            "national_id",
+            "证件号码",
+            cell_types.IDENTITY,
+            "身份证号 身份证号码 身份证 居民身份证号码 居民身份证号 公民身份号码 公民身份证号 证件号 证件编号",
+            required=True,
+            may_be_empty=True,
+        ),
+        Column(
+            "phone",
+            "电话",
+            cell_types.PHONE,
+            "联系电话 手机 手机号 手机号码 移动电话 电话号码 联系方式 联系手机",
+        ),
+        Column(
+            "household",
+            "户号",
+            cell_types.HOUSEHOLD,
+            "户 户编号 家庭编号 门牌号 门牌 房号 房屋编号 楼栋房号 房间号 室号 房间 户籍编号 户口簿号",
+            looks=_DWELLING.search,
+            required=True,
+        ),
+        Column(
+            "grid",
+            "网格",
+            cell_types.TEXT,
+            "网格编号 所属网格 所在网格 网格名称 网格号",
+            looks=re.compile("网格(?![员长])").search,
+        ),
+        Column("age_band", "年龄段", cell_types.choice(_BANDS, without="周岁及")),
+        Column("sex", "性别", cell_types.choice(_SEXES)),
+    ),
+    most=MOST,
+    warn_about=_GONE,
+)
+
+HOME = Table(
+    (
+        Column("estate", "小区", cell_types.TEXT, "小区名称 所在小区 楼盘 院落"),
+        Column("building", "楼栋", cell_types.TEXT, "楼栋号 楼号 栋号 栋 幢号 幢 楼幢 楼座 楼宇 楼栋名称"),
+        Column("staircase", "单元", cell_types.TEXT, "单元号"),
+        Column(
+            "address", "住址", cell_types.TEXT, "现住址 居住地址 现居住地址 家庭住址 家庭地址 详细地址 地址"
+        ),
+    )
+).by_key
+"""Optional address columns, used only to distinguish households."""
+WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST, warn_about=_GONE)
+DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
+"""Headings of door numbers, which recur in every building."""

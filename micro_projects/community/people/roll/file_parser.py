@@ -1,0 +1,145 @@
+"""Parse and validate a roll file for a community."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from micro_projects import tables
+from micro_projects.community.people.roll import household_rules, rules
+from micro_projects.community.people.roll.file_columns import DOORS, HOME, ROLL, WITH_HOME
+from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.community.places.name_matching import shorten_grid
+from micro_projects.kernel.pii import RESIDENT_ID
+from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.tables.cell_types import compact
+from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.reading import REPLACED
+from micro_projects.tables.rows import Fault, Row
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
+from micro_projects.web.import_feedback import fault as fault_said
+
+SAMPLE = ROLL.sample
+BESIDE = N_(
+    "这些列只用来分清各户，不单独保存：%(heading)s。“房号”“门牌号”前面会加上小区、楼栋和单元，作为户号。"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class ParsedRoll:
+    """A parsed roll file. Nothing may be imported while it has faults."""
+
+    lines: list[RollLine]
+    faults: list[Fault]
+    children: list[int] = field(default_factory=list)
+    """Row numbers of people under 18, who are skipped."""
+    shown: ImportPreview | None = None
+    """The preview of the first rows, with notes on what was not read."""
+
+    def summary(self) -> dict[str, int]:
+        """Return the counts of people, households and skipped children."""
+        households = len({line.household for line in self.lines})
+        return {"people": len(self.lines), "households": households, "children": len(self.children)}
+
+
+def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> ParsedRoll:
+    """Parse a roll file without comparing it to the roll; `told` is the user's column mapping.
+
+    Raises `Refused` if it is unreadable.
+    """
+    table = read_table(tables.read_workbook(data), told)
+    community_grids = place_queries.grids(place.id)
+    grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
+    table = replace(table, notes=[*table.notes, *notes])
+    lines, faults = rules.read(table.rows, grids, now.astimezone(ZONE).date())
+    if _is_door_number_heading(table.written["household"]):
+        lines = list(household_rules.with_buildings(lines))
+        preview_pairs = zip(table.rows[:FIRST], lines, strict=False)
+        table = replace(
+            table,
+            rows=[
+                Row(preview_row.line, {**preview_row.cells, "household": roll_line.household})
+                for preview_row, roll_line in preview_pairs
+            ],
+        )
+    children = {fault.line for fault in faults if fault.why == rules.UNDER_AGE}
+    names = [grid.name for grid in community_grids]
+    faults = [
+        replace(fault, options=names) if fault.key == "grid" else fault
+        for fault in sorted((*table.faults, *faults), key=lambda fault: fault.line)
+        if fault.line not in children
+    ]
+    adults = [line for line in lines if line.line not in children]
+    return ParsedRoll(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
+
+
+def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
+    """Return the names of the sheets that were not read although they contain ID numbers."""
+    unread = {layout.sheet for layout in layouts if not layout.kind}
+    sheets = next(iter(tables.read_workbook(data).ways())) if unread else ()
+    return [
+        sheet.name
+        for sheet in sheets
+        if sheet.name in unread
+        and any(RESIDENT_ID.fullmatch(str(cell).strip()) for row in sheet.rows for cell in row)
+    ]
+
+
+def _is_door_number_heading(heading: str) -> bool:
+    """Return whether the household column holds door numbers, which recur in every building."""
+    name = normalize_heading(heading)
+    return name in DOORS or re.search("^@|门牌|房间|室|(?<!楼栋)房号", name) is not None  # zh only
+
+
+def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.ParsedTable:
+    """Read the roll table with its address columns, or without them if only they cause errors."""
+    try:
+        with_address = tables.read(book, WITH_HOME, told)
+    except Refused as refused:
+        try:
+            return tables.read(book, ROLL, told)
+        except Refused:
+            raise refused from None
+    address_headings = [heading for key, heading in with_address.written.items() if key in HOME]
+    if (
+        address_headings
+        and with_address.faults
+        and not (without_address := tables.read(book, ROLL, told)).faults
+    ):
+        return without_address
+    notes = [tables.Note(BESIDE, {"heading": "、".join(address_headings)})] if address_headings else []
+    return replace(with_address, notes=[*with_address.notes, *notes])
+
+
+def _match_grids(
+    place: Place, grids: Sequence[Place], spellings: Sequence[str]
+) -> tuple[dict[str, int], list[tables.Note]]:
+    """Return the grid id for each spelling that fits exactly one grid, and a note for each inexact one."""
+    exact = {_fold_name(key): grid for grid in grids for key in (grid.code, grid.name)}
+    short: dict[str, list[Place]] = {}
+    for grid in grids:
+        short.setdefault(shorten_grid(_fold_name(grid.name), place.name), []).append(grid)
+    ids, notes = {}, []
+    for spelling in filter(None, dict.fromkeys(spellings)):
+        name = _fold_name(spelling)
+        if name in exact:
+            ids[spelling] = exact[name].id
+        elif len(matches := short.get(shorten_grid(name, place.name), [])) == 1:
+            ids[spelling] = matches[0].id
+            facts = {"column": ROLL.by_key["grid"].heading, "typed": spelling, "meant": matches[0].name}
+            notes.append(tables.Note(REPLACED, facts))
+    return ids, notes
+
+
+def _fold_name(name: str) -> str:
+    """Return a name without spaces, case- and width-folded."""
+    return compact(name).casefold()
+
+
+said = fault_said
+"""Formats a fault as one line with its row number."""

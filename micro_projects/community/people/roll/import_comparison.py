@@ -1,0 +1,329 @@
+"""Compare an imported roll with the current one, outside any write transaction."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter, defaultdict
+from collections.abc import Container, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from sqlalchemy import select
+
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation.queries import in_office_beyond
+from micro_projects.community.people.identity import by_phone, phone_forms
+from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
+from micro_projects.community.people.roll import change_detection, household_rules
+from micro_projects.community.people.roll.comparison_rules import (
+    NUMBER,
+    NUMBER_OF_ANOTHER,
+    PHONE,
+    Comparison,
+    CurrentResident,
+    ImportedLine,
+    compare,
+)
+from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.tables import Note
+from micro_projects.tables.rows import Fault
+from micro_projects.web.context import now
+
+BY_PHONE = N_("第%(line)d行的%(name)s只凭姓名和电话认作已经登记过的人；是另一个人的，请空着这一行的电话。")
+
+
+class Key(NamedTuple):
+    """A person's wrapped data key and public name, needed to update their details."""
+
+    wrapped: bytes
+    shown: str
+    """The current public name: masked, or in full for a role holder."""
+
+
+class OtherRollEntry(NamedTuple):
+    """A person's entry on another community's roll."""
+
+    entry_id: int
+    place: Place
+
+
+@dataclass(frozen=True, slots=True)
+class Renewal:
+    """The changes that an import would make to a community's roll, with the data needed to apply them."""
+
+    place: Place
+    comparison: Comparison
+    persons: Mapping[bytes, int]
+    """Ids of newcomers who already exist (through a role or an earlier roll), by ID number hash."""
+    elsewhere: Mapping[int, OtherRollEntry]
+    """The entries of those newcomers who are on another community's roll, by person id."""
+    seen: int
+    """The latest audit entry id when the roll was read."""
+    keys: Mapping[int, Key] = field(repr=False)
+    """By person id, the keys of changed residents and known newcomers whose details may be written."""
+    outdated: int = 0
+    """Number of lines whose phone number is ignored because it was since replaced by hand."""
+    in_office: int = 0
+    """Number of lines whose change to a role holder's ID or phone number is ignored because the importer may not
+    make it.
+
+    A line that only has an outdated phone number is counted in `outdated` instead.
+    """
+    lines: Sequence[RollLine] = field(default=(), repr=False)
+    """The file's lines, with households spelled as they would be stored."""
+    respelt: dict[str, str] = field(default_factory=dict)
+    numberless: Container[bytes | None] = field(default=(), repr=False)
+    """The keys of `persons` that were matched only by name and phone."""
+
+    def guesses(self) -> list[Note]:
+        """Return a warning for each new line of the imported roll that was matched to an existing person only by
+        name and phone.
+        """
+        lines = (imported.line for imported in self.comparison.new if imported.number in self.numberless)
+        return [Note(BY_PHONE, {"line": line.line, "name": line.name}) for line in lines]
+
+    def doubts(self) -> list[Note]:
+        """Return warnings about households that may be wrongly merged or split."""
+        return household_rules.list_household_warnings(self.lines, self.comparison.gone, self.respelt)
+
+    @property
+    def arrivals(self) -> list[tuple[ImportedLine, OtherRollEntry]]:
+        """Return the newcomers who are still on another community's roll, with their entries there."""
+        pairs = ((imported, self.persons.get(imported.number or b"", 0)) for imported in self.comparison.new)
+        return [(imported, self.elsewhere[person]) for imported, person in pairs if person in self.elsewhere]
+
+    def digest(self) -> str:
+        """Return a hash of the changes, to ensure that the confirmed import is the one that was previewed."""
+        comparison = self.comparison
+        parts = (
+            [imported.line.line for imported in comparison.new],
+            sorted(resident.entry_id for resident in comparison.gone),
+            sorted((change.was.entry_id, sorted(change.what)) for change in comparison.changed),
+            sorted(self.elsewhere),
+        )
+        return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
+
+
+def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
+    """Compare the lines that `by` imports with a community's roll, and return the changes (new, gone, changed)
+    without writing anything.
+
+    Six queries, plus a few per 500 new or changed residents.
+    """
+    since = change_detection.get_last_audit_id()
+    vault, on_roll = queries.vault(), load_current_residents(place.id)
+    if any(line.bare for line in lines):
+        grids = {grid.id: grid.name for grid in place_queries.grids(place.id)}
+        lines = [*household_rules.with_grids(lines, on_roll, grids)]
+    lines, respelt = household_rules.as_on_roll(lines, on_roll)
+    imported_lines = [
+        ImportedLine(
+            line,
+            vault.index("national_id", line.national_id) if line.national_id else None,
+            vault.index("phone", line.phone) if line.phone else None,
+        )
+        for line in lines
+    ]
+    comparison = compare(imported_lines, on_roll)
+    persons = find_by_number_hashes([imported.number for imported in comparison.new if imported.number])
+    numberless = _match_by_name_and_phone(comparison, persons, on_roll)
+    persons |= numberless
+    protected_ids = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
+    outdated = {imported: _strip_phone(imported) for imported in _find_outdated_phones(comparison, persons)}
+    in_office = _protect_role_holders(by, place, comparison, persons) if by.person_id else {}
+    in_office = {
+        imported: replacement
+        for imported, replacement in in_office.items()
+        if replacement.line != outdated.get(imported, imported).line
+    }
+    if replacements := outdated | in_office:
+        comparison = compare([replacements.get(imported, imported) for imported in imported_lines], on_roll)
+    comparison.faults.extend(_find_id_number_clashes(comparison))
+    other_entries = _load_current_entries(list(persons.values()))
+    incoming_ids = [person for person in persons.values() if person not in protected_ids]
+    keys = _load_person_keys(
+        [*incoming_ids, *(change.was.person_id for change in (*comparison.changed, *comparison.older))]
+    )
+    skipped_counts = len(replacements) - len(in_office), len(in_office) + len(protected_ids)
+    return Renewal(
+        place, comparison, persons, other_entries, since, keys, *skipped_counts, lines, respelt, numberless
+    )
+
+
+def _match_by_name_and_phone(
+    comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[CurrentResident]
+) -> dict[bytes, int]:
+    """Return person ids, by the file's ID number hash, for new lines of an imported roll that uniquely match
+    someone by name and phone.
+    """
+    matches = by_phone([None if imported.number in persons else imported.line for imported in comparison.new])
+    match_counts = Counter([*matches, *(resident.person_id for resident in on_roll)])
+    return {
+        imported.number: person
+        for imported, person in zip(comparison.new, matches, strict=True)
+        if imported.number and person and match_counts[person] == 1
+    }
+
+
+def _find_id_number_clashes(comparison: Comparison) -> list[Fault]:
+    """Return a fault for each line that would give a resident another person's ID number."""
+    lines = {change.now.number: change.now.line.line for change in comparison.of(NUMBER) if change.now.number}
+    return [
+        Fault(line, NUMBER_OF_ANOTHER)
+        for line in sorted(lines[number] for number in find_by_number_hashes([*lines]))
+    ]
+
+
+def _strip_phone(imported: ImportedLine) -> ImportedLine:
+    """Return a copy of the line without its phone number."""
+    return ImportedLine(replace(imported.line, phone=""), imported.number, None)
+
+
+def _protect_role_holders(
+    by: Actor, place: Place, comparison: Comparison, persons: Mapping[bytes, int]
+) -> dict[ImportedLine, ImportedLine]:
+    """Map each line of an imported roll that would change the ID or phone number of a role holder beyond the
+    authority of `by` to a version without that change.
+    """
+    changes = {change.was.person_id: change for change in comparison.changed if change.what & {NUMBER, PHONE}}
+    arrivals = {
+        persons[imported.number]: imported
+        for imported in comparison.new
+        if imported.phone and imported.number and imported.number in persons
+    }
+    protected_ids, replacements = in_office_beyond(by, place.path, [*changes, *arrivals], now()), {}
+    for person in protected_ids & changes.keys():
+        change = changes[person]
+        line = replace(change.now.line, phone="")
+        if NUMBER in change.what:  # also drop the values derived from the number
+            line = replace(line, national_id="", age_band=None, sex=None)
+        replacements[change.now] = ImportedLine(
+            line, change.was.number, None if change.was.number else change.was.phone
+        )
+    for person in protected_ids & arrivals.keys():
+        if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(arrivals[person].line.phone):
+            replacements[arrivals[person]] = _strip_phone(arrivals[person])
+    return replacements
+
+
+def _find_outdated_phones(comparison: Comparison, persons: Mapping[bytes, int]) -> list[ImportedLine]:
+    """Return the lines that would restore a phone number that its owner or staff have replaced."""
+    lines = {change.was.person_id: change.now for change in comparison.of(PHONE)}
+    lines |= {
+        persons[imported.number]: imported
+        for imported in comparison.new
+        if imported.number and imported.number in persons
+    }
+    ids, outdated = list(lines), []
+    for start in range(0, len(ids), 500):
+        query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
+            PersonSecret.person_id.in_(ids[start : start + 500]), PersonSecret.kind.startswith(FORMER_PHONE)
+        )
+        outdated += [
+            lines[person] for person, index in db.session.execute(query) if index == lines[person].phone
+        ]
+    return outdated
+
+
+def load_current_residents(place_id: int) -> list[CurrentResident]:
+    """Return everyone on a community's roll in the form used for comparison, in two queries."""
+    decrypted, hashed = _load_roll_secrets(place_id)
+    query = select(
+        RollEntry.id,
+        RollEntry.person_id,
+        RollEntry.household,
+        RollEntry.grid_id,
+        RollEntry.age_band,
+        RollEntry.sex,
+    ).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+    residents = []
+    for entry_id, person_id, household, grid_id, age_band, sex in db.session.execute(query):
+        details, hashes = decrypted.get(person_id, {}), hashed.get(person_id, {})
+        residents.append(
+            CurrentResident(
+                entry_id,
+                person_id,
+                details.get("name", ""),
+                hashes.get("national_id"),
+                hashes.get("phone"),
+                details.get("national_id", ""),
+                household,
+                grid_id,
+                age_band,
+                sex,
+            )
+        )
+    return residents
+
+
+def _load_roll_secrets(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
+    """Return two maps by person id for a roll: the decrypted name and partial ID number, and the ID and phone
+    hashes.
+    """
+    query = (
+        select(
+            PersonSecret.person_id,
+            PersonSecret.kind,
+            PersonSecret.ciphertext,
+            PersonSecret.blind_index,
+            PersonKey.wrapped,
+        )
+        .join(RollEntry, RollEntry.person_id == PersonSecret.person_id)
+        .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
+        .where(
+            RollEntry.place_id == place_id,
+            RollEntry.removed_at.is_(None),
+            PersonSecret.kind.in_(("name", "national_id", "phone")),
+        )
+    )
+    vault = queries.vault()
+    decrypted: dict[int, dict[str, str]] = defaultdict(dict)
+    hashed: dict[int, dict[str, bytes]] = defaultdict(dict)
+    for person, kind, sealed, index, wrapped in db.session.execute(query):
+        if index is not None:
+            hashed[person][kind] = index
+        if kind != "phone" and sealed is not None and wrapped is not None:
+            decrypted[person][kind] = vault.open(wrapped, kind, sealed)
+    return decrypted, hashed
+
+
+def find_by_number_hashes(numbers: Sequence[bytes]) -> dict[bytes, int]:
+    """Return person ids by ID number hash, omitting unknown numbers."""
+    person_ids: dict[bytes, int] = {}
+    for start in range(0, len(numbers), 500):
+        query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
+            PersonSecret.kind == "national_id", PersonSecret.blind_index.in_(numbers[start : start + 500])
+        )
+        person_ids |= {index: person for index, person in db.session.execute(query) if index}
+    return person_ids
+
+
+def _load_current_entries(persons: Sequence[int]) -> dict[int, OtherRollEntry]:
+    """Return the current roll entry and community of each of these people, by person id."""
+    entries: dict[int, OtherRollEntry] = {}
+    for start in range(0, len(persons), 500):
+        query = (
+            select(RollEntry.person_id, RollEntry.id, Place)
+            .join(Place, Place.id == RollEntry.place_id)
+            .where(RollEntry.person_id.in_(persons[start : start + 500]), RollEntry.removed_at.is_(None))
+        )
+        entries |= {row[0]: OtherRollEntry(row[1], row[2]) for row in db.session.execute(query)}
+    return entries
+
+
+def _load_person_keys(persons: Sequence[int]) -> dict[int, Key]:
+    """Return the data key and public name by person id, omitting erased people."""
+    keys: dict[int, Key] = {}
+    for start in range(0, len(persons), 500):
+        query = (
+            select(PersonKey.person_id, PersonKey.wrapped, Person.public_name)
+            .join(Person, Person.id == PersonKey.person_id)
+            .where(PersonKey.person_id.in_(persons[start : start + 500]))
+        )
+        keys |= {row[0]: Key(row[1], row[2]) for row in db.session.execute(query) if row[1]}
+    return keys

@@ -1,0 +1,222 @@
+"""Views for importing a roll: upload, preview and confirm."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.community.people import pending_files
+from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.forms import ConfirmRoll, ImportRoll
+from micro_projects.community.people.roll import (
+    batched_import,
+    file_parser,
+    import_actions,
+    import_comparison,
+    importer,
+)
+from micro_projects.community.people.roll.file_columns import WITH_HOME
+from micro_projects.community.people.roll.file_parser import ParsedRoll
+from micro_projects.community.people.roll.import_comparison import Renewal
+from micro_projects.community.people.roll.import_worker import may_transfer_residents, purpose
+from micro_projects.community.people.roll.rules import (
+    NO_IMPORT,
+    PENDING_GONE,
+    ROLL_BROKEN_OFF,
+    ROLL_MOVED,
+)
+from micro_projects.community.people.roll.views import get_managed_community
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.kernel.text import public_name
+from micro_projects.tables.rows import Fault
+from micro_projects.web.access import NOT_ALLOWED, allow, permit
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.import_feedback import (
+    ColumnQuestions,
+    build_column_questions,
+    format_faults,
+    note,
+    read_column_choices,
+)
+from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.transactions import begin_write
+
+MOST_FAULTS = 200
+"""Maximum errors shown; any error rejects the entire file."""
+MOST_NAMED = 100
+"""Maximum residents listed per kind of change."""
+SMALL = 128 * 1024
+"""Largest file, in bytes, that is imported within the request: about 2,000 people."""
+_REFUSALS_BY_CODE = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
+"""Failures of a background import that have a specific message."""
+
+
+@bp.get("/c/<place>/roll/import")
+@allow("people.import_roll")
+def import_roll(place: str) -> Any:
+    """Show the roll upload form."""
+    return _render_upload_page(get_managed_community(place), ImportRoll(), 200)
+
+
+def _render_upload_page(
+    community: Place,
+    form: ImportRoll,
+    status: int,
+    faults: Sequence[Fault] = (),
+    questions: ColumnQuestions | None = None,
+    token: str = "",
+) -> Any:
+    """Render the upload page with any row errors and column questions; return it with `status`."""
+    lines = format_faults(faults, questions.sheet if questions else "")
+    if questions:
+        questions = replace(questions, blocked=True)
+    page = render_template(
+        "community/people/roll/roll_import.html",
+        place=community,
+        form=form,
+        faults=lines[:MOST_FAULTS],
+        more=len(lines) - MOST_FAULTS,
+        asked=questions,
+        token=token,
+    )
+    return page, status
+
+
+@bp.post("/c/<place>/roll/import")
+@allow("people.import_roll")
+def import_roll_post(place: str) -> Any:
+    """Validate an uploaded roll and show its errors or a preview of the changes, without changing the roll."""
+    community, form = get_managed_community(place), ImportRoll()
+    if "token" not in request.form and not form.validate():
+        return _render_upload_page(community, form, 422)
+    data, token = pending_files.read_upload(form.file, purpose(community))
+    choices = read_column_choices(WITH_HOME)
+    try:
+        parsed = file_parser.read(community, data, now(), choices)
+    except Refused as refused:
+        form.file.errors = format_refusal_lines(refused)
+        return _render_upload_page(
+            community,
+            form,
+            refused.refusal.status,
+            (),
+            build_column_questions(WITH_HOME, refused, choices),
+            token,
+        )
+    renewal = (
+        None if parsed.faults else import_comparison.compare_with_roll(community, parsed.lines, get_actor())
+    )
+    faults = renewal.comparison.faults if renewal else parsed.faults
+    if faults or renewal is None:
+        return _render_upload_page(
+            community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token
+        )
+    return _render_preview(parsed, renewal, token)
+
+
+def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
+    """Render the preview of an import's changes, and return it with its status code."""
+    comparison, may_transfer = renewal.comparison, may_transfer_residents(get_actor(), renewal)
+    roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
+    page = render_template(
+        "community/people/roll/roll_confirm.html",
+        place=renewal.place,
+        form=ConfirmRoll(formdata=None, token=token, shown=renewal.digest()),
+        found=comparison,
+        comes=may_transfer,
+        arrivals=renewal.arrivals,
+        new=len(comparison.new) - (0 if may_transfer else len(renewal.arrivals)),
+        partial=len(comparison.gone) * 5 > roll_size,
+        there=roll_size,
+        children=len(parsed.children),
+        outdated=renewal.outdated,
+        in_office=renewal.in_office,
+        guesses=[note(warning) for warning in renewal.guesses()],
+        doubts=[note(warning) for warning in renewal.doubts()],
+        shown=parsed.shown,
+        most=MOST_NAMED,
+        masked=public_name,
+        extra=format_refusal_lines(refused),
+    )
+    return page, refused.refusal.status if refused else 200
+
+
+@bp.post("/c/<place>/roll/confirm")
+@allow("people.import_roll")
+def confirm_roll(place: str) -> Any:
+    """Apply the previewed import, or preview it again if the roll has changed.
+
+    A large file is imported in the background, with a progress page.
+    """
+    community, form = get_managed_community(place), ConfirmRoll()
+    token = form.token.data or ""
+    data = pending_files.load_pending_file(token, purpose(community)).encode("latin-1")
+    if len(data) > SMALL:
+        return _queue_background_import(community, form, token)
+    choices = read_column_choices(WITH_HOME)
+    parsed = file_parser.read(community, data, now(), choices)
+    try:
+        prepared = importer.run_import(
+            get_actor(),
+            community,
+            parsed.lines,
+            import_actions.renew_roll,
+            leave=bool(form.leave.data),
+            arrivals=partial(may_transfer_residents, get_actor()),
+            shown=form.shown.data or "-",
+        )
+    except Refused as refused:
+        if refused.refusal is not ROLL_MOVED:
+            raise
+        return _render_preview(
+            parsed, import_comparison.compare_with_roll(community, parsed.lines, get_actor()), token, refused
+        )
+    pending_files.drop(token)
+    remember_choices(WITH_HOME, choices)
+    return redirect(url_for("people.roll", place=community.code, imported=len(prepared.newcomers)), 303)
+
+
+def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> Any:
+    """Queue a large roll import for the background thread and redirect to its progress page."""
+    choices = read_column_choices(WITH_HOME)
+    leave, preview_digest = bool(form.leave.data), form.shown.data or "-"
+    with begin_write() as at:
+        permit(get_actor(), "people.import_roll", community.id, community.path)
+        roll_import = batched_import.under_way(community.id)
+        if (
+            roll_import is None or roll_import.file != token
+        ):  # a duplicate submission leads to the same progress page
+            roll_import = batched_import.begin(
+                get_actor(),
+                community,
+                at,
+                file=token,
+                told=choices.to_json(),
+                leave=leave,
+                shown=preview_digest,
+            )
+        code = roll_import.code
+    remember_choices(WITH_HOME, choices)
+    return redirect(url_for("people.roll_under_way", place=community.code, code=code), 303)
+
+
+@bp.get("/c/<place>/roll/import/<code>")
+@allow("people.import_roll")
+def roll_under_way(place: str, code: str) -> Any:
+    """Show a background import's progress; the page reloads until it ends."""
+    community = get_managed_community(place)
+    roll_import = require_found(batched_import.find_import(community.id, code), NO_IMPORT)
+    return render_template(
+        "community/people/roll/roll_under_way.html",
+        place=community,
+        one=roll_import,
+        why=format_refusal_lines(Refused(_REFUSALS_BY_CODE.get(roll_import.why, ROLL_BROKEN_OFF)))
+        if roll_import.why
+        else [],
+    )

@@ -1,0 +1,99 @@
+"""Rule definitions for delivery, acceptance and evaluation."""
+
+from micro_projects.cycles.ruleset.rule_spec import DAYS, PEOPLE, PIECES, SHARE, Group, RuleSpec
+from micro_projects.kernel.refusal import N_
+
+WORKS = Group(
+    "works",
+    N_("施工、验收和评价"),
+    N_("多久查验、多久整改，办好以后问多少居民“解决了没有”。"),
+    (
+        RuleSpec(
+            "supervisor_load",
+            N_("每位居民同时监督的项目数上限"),
+            N_("居民监督员由抽签产生，一个人手上的项目到了这个数就不再抽他。"),
+            1,
+            20,
+            PIECES,
+            N_("至少一件；太多就看不过来。"),
+        ),
+        RuleSpec(
+            "inspect_days",
+            N_("查验时限"),
+            N_("承接单位交付一个节点，居民监督员在这个期限内去看；整改后再看也一样。"),
+            high=30,
+        ),
+        RuleSpec(
+            "verify_days",
+            N_("核实时限"),
+            N_("监督员看过的节点、单位提出的付款，社区在这个期限内核实。"),
+            high=30,
+        ),
+        RuleSpec(
+            "accept_days", N_("验收确认时限"), N_("监督员签字以后，街道在这个期限内确认验收。"), high=30
+        ),
+        RuleSpec(
+            "rectify_days",
+            N_("整改时限"),
+            N_("验收时有不合格的地方，承接单位最多用这么多天改好。"),
+        ),
+        RuleSpec(
+            "settle_days", N_("办理决算的时限"), N_("验收公示期满以后，在这个期限内把账结清、把余款退回。")
+        ),
+        RuleSpec(
+            "defect_days",
+            N_("质保期内修好缺陷的时限"),
+            N_("质保期里坏了，承接单位在这个期限内修好；不修的，用质保金请别人修。"),
+        ),
+        RuleSpec(
+            "matter_days",
+            N_("答复诉求的时限"),
+            N_("居民反映办好的东西坏了、不好用，在这个期限内答复；有危险的一个工作日内处理。"),
+        ),
+        RuleSpec(
+            "evaluate_after_days",
+            N_("启用后首次评价天数"),
+            N_("项目启用这么多天后，抽签请受益的居民回答：问题解决了没有。"),
+            30,
+            365,
+            DAYS,
+            N_("抽签要等一次公开的开奖号码，也要用一段时间才知道好不好。"),
+        ),
+        RuleSpec(
+            "evaluate_again_days",
+            N_("再次评价天数"),
+            N_("启用这么多天后再问一次，看是不是一直好用。"),
+            60,
+            1_095,
+            DAYS,
+            N_("太早和第一次没有分别，太晚质保期已经过了。"),
+        ),
+        RuleSpec(
+            "evaluation_asked",
+            N_("抽取多少位受益居民评价"),
+            N_("每次评价抽签请这么多位居民回答；受益的人不够，就全部都请。"),
+            10,
+            1_000,
+            PEOPLE,
+            N_("人太少说明不了什么，太多问不过来。"),
+        ),
+        RuleSpec(
+            "evaluation_least",
+            N_("至少多少人回答才公布比例"),
+            N_("回答的人不到这个数，不公布比例，也不能算已解决。"),
+            5,
+            1_000,
+            PEOPLE,
+            N_("人太少，可能猜出是谁答的。"),
+        ),
+        RuleSpec(
+            "solved",
+            N_("多少人说解决了才算解决"),
+            N_("说“已解决”的不到这个比例，项目只能有保留地结项，并且继续跟进。"),
+            5_000,
+            10_000,
+            SHARE,
+            N_("至少要有一半人说解决了。"),
+        ),
+    ),
+)

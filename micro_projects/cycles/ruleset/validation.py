@@ -1,0 +1,138 @@
+"""Pure validation of cycle rules: each within its bounds, and none contradicting another (C1)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.groups import ENTRIES, voting
+from micro_projects.cycles.ruleset.rule_spec import ONE, SEVERAL, YES, RuleSpec
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.tuples import unpacks_until
+
+WRONG_PACK = Refusal(
+    "wrong_pack", N_("实施细则里有一条不合规定：%(what)s"), N_("请改好这一项，再提交一次。"), 422
+)
+
+RULES = voting.RULES
+FORMS = voting.FORMS
+CHANNELS = voting.CHANNELS
+RESOLVE_BY = voting.RESOLVE_BY
+UNITS = voting.UNITS
+
+
+@unpacks_until("why")
+class Fault(NamedTuple):
+    """A validation error: the rule's name, a message and the message's parameters."""
+
+    rule: str
+    why: str
+    facts: Mapping[str, Any] = {}
+    part: str = ""
+    """The affected part of a multi-part rule."""
+
+
+OUTSIDE = N_("只能填%(low)s到%(high)s：%(why)s")
+"""The out-of-range message; its parameters come from the rule's definition."""
+_CHOICE = N_("请从列表里选择。")
+_CHANNELS = N_("请从列表里选择投票渠道，每种一次。")
+_OPEN_TO_ALL = N_("网上和纸质至少要有一种：投票点和投票码只是补充。")
+_NO_KEY = N_("只用纸质选票时没有加密的选票，用不着回执码，也用不着三人保管钥匙；请去掉。")
+_RESERVES = N_("两项预备金合计不能超过年度资金的一半。")
+_CAP = N_("一个项目的上限不能超过居民投票可用的%(budget)s（年度资金扣掉两项预备金）。")
+_OVERSHOOT = N_("可超出的金额不能多于应急预备金，因为超出的部分由它出。")
+_ABOVE = N_("不能多于“%(other)s”，否则这一条永远用不上。")
+_AFTER = N_("要比“%(other)s”长，否则轮不到这一步。")
+_NO_TIME = N_("议事会来不及开会：“%(other)s”要的时间比这更长。")
+_NEVER = N_("比每一类的“%(other)s”都高，就没有项目需要比价了。")
+
+
+def faults(pack: Ruleset) -> list[Fault]:
+    """Return all validation errors in the rules; empty if they are valid."""
+    bound_faults = [fault for entry in ENTRIES.values() for fault in _check_bounds(pack, entry)]
+    invalid_rules = {fault.rule for fault in bound_faults}
+    return bound_faults + [
+        fault for fault in _check_consistency(pack, invalid_rules) if fault.rule not in invalid_rules
+    ]
+
+
+def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
+    """Yield errors for a rule whose value is out of range or not an allowed choice."""
+    value = getattr(ruleset, entry.name)
+    if entry.unit == ONE and value not in entry.words:
+        yield Fault(entry.name, _CHOICE)
+    if entry.unit == SEVERAL and (
+        len(set(chosen := value.split())) != len(chosen) or set(chosen) - entry.words.keys()
+    ):
+        yield Fault(entry.name, _CHANNELS)
+    if entry.unit not in (ONE, SEVERAL, YES):
+        for part, number in value.items() if entry.parts else [("", value)]:
+            if not entry.low <= number <= entry.high:
+                yield Fault(entry.name, OUTSIDE, part=part)
+
+
+def _check_consistency(ruleset: Ruleset, invalid_rules: set[str]) -> Iterator[Fault]:
+    """Yield errors for cycle rules that contradict each other.
+
+    `invalid_rules` names the rules already found invalid; the budget checks are skipped if they depend on one.
+    """
+    yield from _check_voting_channels(ruleset)
+    if not invalid_rules & {"pool", "variation_reserve", "urgent_reserve"}:
+        yield from _check_budget(ruleset)
+    for rule, other in (("penalty", "penalty_most"), ("evaluation_least", "evaluation_asked")):
+        if getattr(ruleset, rule) > getattr(ruleset, other):
+            yield Fault(rule, _ABOVE, {"other": ENTRIES[other].label})
+    if ruleset.evaluate_again_days <= ruleset.evaluate_after_days:
+        yield Fault("evaluate_again_days", _AFTER, {"other": ENTRIES["evaluate_after_days"].label})
+    if ruleset.freeze_days <= ruleset.notice_days["D2"]:
+        yield Fault("freeze_days", _AFTER, {"other": ENTRIES["notice_days"].label})
+    for rule in ("appeal_council_days", "refusal_days"):  # seven calendar days contain five working days
+        if ruleset.convene_days * 5 > getattr(ruleset, rule) * 7:
+            yield Fault(rule, _NO_TIME, {"other": ENTRIES["convene_days"].label})
+    if ruleset.quotations_from > max(ruleset.caps.values()):
+        yield Fault("quotations_from", _NEVER, {"other": ENTRIES["caps"].label})
+
+
+def _check_budget(ruleset: Ruleset) -> Iterator[Fault]:
+    """Yield errors if the reserves, cost caps or allowed overshoot do not fit the budget."""
+    if ruleset.variation_reserve + ruleset.urgent_reserve > 5_000:
+        yield Fault("variation_reserve", _RESERVES)
+        return
+    budget = ruleset.round_budget()
+    for kind, cap in ruleset.caps.items():
+        if Money(cap) > budget:
+            yield Fault("caps", _CAP, {"budget": budget}, kind)
+    # The overshoot is paid from the urgent reserve, so it cannot exceed it.
+    if ruleset.share(ruleset.overshoot, budget) > ruleset.share(ruleset.urgent_reserve, Money(ruleset.pool)):
+        yield Fault("overshoot", _OVERSHOOT)
+
+
+def _check_voting_channels(ruleset: Ruleset) -> Iterator[Fault]:
+    """Yield errors if neither web nor paper voting is enabled, or a paper-only vote enables receipts or key
+    trustees.
+    """
+    channels = ruleset.channels.split()
+    if not {"web", "paper"} & set(channels):
+        yield Fault("channels", _OPEN_TO_ALL)
+    elif channels == ["paper"] and (ruleset.receipts or ruleset.key_keepers):
+        yield Fault("receipts" if ruleset.receipts else "key_keepers", _NO_KEY)
+
+
+def in_points(pack: Ruleset) -> bool:
+    """Return whether projects are scored in points (ranked or points ballots) rather than votes."""
+    return pack.ballot_form in ("ranked", "points")
+
+
+def rule_applies(pack: Ruleset, name: str) -> bool:
+    """Return whether rule `name` applies, given the pack's ballot type, counting rule and channels."""
+    return all(
+        any(_meets_condition(pack, condition) for condition in group.split()) for group in ENTRIES[name].when
+    )
+
+
+def _meets_condition(ruleset: Ruleset, condition: str) -> bool:
+    """Return whether the cycle rules `ruleset` satisfy the condition `condition`, written ``rule=value``."""
+    rule, _, value = condition.partition("=")
+    return value in getattr(ruleset, rule).split()

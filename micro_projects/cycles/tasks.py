@@ -1,0 +1,178 @@
+"""Task-list warnings about required staff roles that are vacant or about to expire."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from micro_projects.community.people.queries import list_ancestor_paths
+from micro_projects.community.people.rules import ROLES, first_day_unheld
+from micro_projects.community.places.name_matching import LEVELS
+from micro_projects.cycles import queries, rules
+from micro_projects.cycles.queries import StaffTerm
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tasks import MOST, TaskItem
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, build_message
+
+APPOINT = N_("%(place)s现在没有人担任“%(role)s”：请登记续任或接任的人")
+AWAIT = N_("%(place)s现在没有人担任“%(role)s”：等管理员登记续任或接任的人")
+RENEW = N_("%(place)s从%(day)s起没有人担任“%(role)s”：请登记续任或接任的人")
+AWAIT_RENEWAL = N_("%(place)s从%(day)s起没有人担任“%(role)s”：等管理员登记续任或接任的人")
+AND = N_("%(one)s”“%(other)s")
+LAST = N_("%(place)s从%(day)s起没有管理员，到时就不能在这里授予角色了：请先登记续任或接任的管理员")
+NONE_LEFT = N_("%(place)s现在没有管理员：请找维护服务器的人，照运维手册登记一位")
+SPEAKER = N_("承接单位经办人%(name)s在%(place)s的任期将满，从%(day)s起不能替单位办事：还要继续的，请登记续任")
+TOLD = ("admin", "officer", "district")
+
+Terms = defaultdict[tuple[str, str | None, int | None], list[StaffTerm]]
+"""Terms of office, keyed by area path, role and (for contractor representatives) person id."""
+
+
+class Gap(NamedTuple):
+    """A role that is vacant from `day`.
+
+    `place` is where its last term ends or, if already vacant, where the role is normally held.
+    """
+
+    place: StaffTerm
+    role: str
+    day: date
+    community: str
+    """The code of one affected community."""
+
+
+def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
+    """Return task items for vacant and expiring roles in the actor's areas, using one query.
+
+    Administrators get tasks; other staff get informational items.
+    """
+    paths, today = actor.paths(*TOLD), now.astimezone(ZONE).date()
+    if not paths:
+        return []
+    rows = queries.list_staff_terms(paths, today)
+    terms: Terms = defaultdict(list)
+    for row in rows:
+        terms[row.path, row.role, row.speaker_id].append(row)
+    gaps = _find_vacancies(rows, terms, today)
+    kinds = (
+        _build_admin_vacancy_tasks(actor, rows[0], terms, today),
+        (_build_vacancy_task(actor, [gap], APPOINT, AWAIT, {}) for gap in gaps if gap.day == today),
+        _build_expiry_tasks(actor, [gap for gap in gaps if gap.day > today]),
+        _build_representative_renewal_tasks(actor, rows, terms, today),
+    )
+    return [item for items in kinds for item in sorted(items, key=_urgency_sort_key)[:MOST]]
+
+
+def _urgency_sort_key(item: TaskItem) -> tuple[bool, float]:
+    """Return the sort key of a task-list item: actionable items first, then by deadline (those without one first)."""
+    return item.waits, item.deadline.timestamp() if item.deadline else 0
+
+
+def _find_first_vacant_day(rows: Sequence[StaffTerm], today: date) -> date | None:
+    """Return the first day from `today` on which a staff role is vacant, given its terms of office, or None if it
+    never is.
+    """
+    return first_day_unheld([(row.from_on, row.until_on) for row in rows], today)
+
+
+def _find_vacancies(rows: Sequence[StaffTerm], terms: Terms, today: date) -> list[Gap]:
+    """Return the vacancies in required roles, highest area first.
+
+    A vacancy that affects several communities appears once.
+    """
+    places = {row.path: row for row in rows}
+    gaps: dict[tuple[str, str, date], Gap] = {}
+    for community in (place for place in places.values() if place.has_cycle):
+        chain = list_ancestor_paths(community.path)
+        path_by_level = dict(zip(LEVELS, chain, strict=False))
+        for role, level in rules.NEEDED.items():
+            role_terms = [row for path in chain for row in terms[path, role, None]]
+            if day := _find_first_vacant_day(role_terms, today):
+                last = (row.path for row in role_terms if row.until_on == day)
+                path = max(last, default=path_by_level.get(level, community.path))
+                gaps.setdefault((path, role, day), Gap(places[path], role, day, community.code))
+    return sorted(gaps.values(), key=lambda gap: gap.place.path.count("/"))
+
+
+def _build_expiry_tasks(actor: Actor, gaps: Sequence[Gap]) -> Iterator[TaskItem]:
+    """Yield one task-list warning per area and day for staff roles that are about to fall vacant."""
+    grouped: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
+    for gap in gaps:
+        grouped[gap.place.path, gap.day].append(gap)
+    for (_path, day), group in grouped.items():
+        yield _build_vacancy_task(
+            actor, group, RENEW, AWAIT_RENEWAL, _build_date_facts(day), midnight(day, ZONE)
+        )
+
+
+def _build_vacancy_task(
+    actor: Actor,
+    gaps: Sequence[Gap],
+    admin_message: str,
+    other_message: str,
+    facts: dict[str, Any],
+    due: datetime | None = None,
+) -> TaskItem:
+    """Build the task-list item for vacant staff roles in one area, using message `admin_message` if the actor
+    administers the area and `other_message` if not.
+    """
+    place = gaps[0].place
+    facts = facts | {"place": place.name, "role": _join_role_names([gap.role for gap in gaps])}
+    if "admin" in actor.roles_in(place.path):
+        return TaskItem(admin_message, "people.place_roles", {"place": place.code}, due, facts)
+    return TaskItem(other_message, "front.community", {"place": gaps[0].community}, due, facts, waits=True)
+
+
+def _build_admin_vacancy_tasks(
+    actor: Actor, district: StaffTerm, terms: Terms, today: date
+) -> Iterator[TaskItem]:
+    """Yield a warning if the district has, or will soon have, no administrator.
+
+    After that only the server operator can appoint one.
+    """
+    day = _find_first_vacant_day(terms[district.path, "admin", None], today)
+    if day is None:
+        return
+    facts = _build_date_facts(day) | {"place": district.name, "role": build_message(ROLES["admin"])}
+    if day == today:
+        yield TaskItem(NONE_LEFT, "front.home", {}, None, facts, waits=True)
+    elif "admin" in actor.roles_in(district.path):
+        yield TaskItem(LAST, "people.place_roles", {"place": district.code}, midnight(day, ZONE), facts)
+    else:
+        yield TaskItem(AWAIT_RENEWAL, "front.home", {}, midnight(day, ZONE), facts, waits=True)
+
+
+def _build_representative_renewal_tasks(
+    actor: Actor, rows: Sequence[StaffTerm], terms: Terms, today: date
+) -> Iterator[TaskItem]:
+    """Yield a renewal task for each contractor representative whose term is ending, if the actor administers the
+    area.
+    """
+    for row in rows:
+        if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
+            person_terms = [
+                term
+                for path in list_ancestor_paths(row.path)
+                for term in terms[path, row.role, row.speaker_id]
+            ]
+            if _find_first_vacant_day(person_terms, today) == row.until_on:
+                facts = _build_date_facts(row.until_on) | {"place": row.name, "name": row.speaker}
+                yield TaskItem(
+                    SPEAKER, "people.place_roles", {"place": row.code}, midnight(row.until_on, ZONE), facts
+                )
+
+
+def _join_role_names(roles: Sequence[str]) -> Sentence:
+    """Join the names of staff roles into one translatable message."""
+    first = build_message(ROLES[roles[0]])
+    return build_message(AND, one=first, other=_join_role_names(roles[1:])) if roles[1:] else first
+
+
+def _build_date_facts(day: date) -> dict[str, Any]:
+    """Return `day` as a message parameter that renders as a date."""
+    return {"day": {"day": day.isoformat()}}

@@ -1,0 +1,62 @@
+"""Motions on simplified proposals, for which a session can be called while the notice before them still runs.
+
+They can be put on an agenda but not opened: `papers_fresh` accepts only motions that are really due.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import case, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import is_release_pending
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.i18n.messages import AgendaDue
+
+BEFORE_NOTICE = Refusal(
+    "session_before_notice",
+    N_("开会时公示还没有生效，这些提案还不能表决。"),
+    N_("请把会议定在%(starts)s或以后。"),
+    422,
+)
+NOT_READY = Refusal(
+    "item_not_ready",
+    N_("这件提案还不能表决：公示还没有生效，或者表决条件还没有齐。"),
+    N_("请社区工作者核对意见箱、补齐表决条件；有异议的，请把这一项留待下次会议。"),
+)
+_PURPOSES = {"screened_in": "proposal.advance", "advanced": "proposal.resolve"}
+
+
+def list_upcoming_motions(place_id: int) -> list[tuple[str, AgendaDue]]:
+    """Return (purpose, motion) for a community's simplified proposals on notice, each with its earliest time."""
+    awaited = case((Proposal.state == "screened_in", "D1"), else_="D2")
+    query = (
+        select(Proposal, Notice.gate_confirmed_at)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(NoticeSubject, NoticeSubject.subject_id == Proposal.id)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
+        .where(SubjectRow.place_id == place_id, Proposal.simplified, Proposal.state.in_(_PURPOSES))
+        .where(
+            Notice.kind == awaited, is_release_pending() | (NoticeSubject.released_at >= Proposal.state_since)
+        )
+        .order_by(Proposal.number, Notice.id)
+    )
+    earliest: dict[str, dict[Proposal, datetime | None]] = {}
+    for proposal, clears_at in db.session.execute(query):
+        earliest.setdefault(_PURPOSES[proposal.state], {})[proposal] = clears_at
+    return [
+        (purpose, motion)
+        for purpose, proposals in earliest.items()
+        for motion in proposal_hookspecs.draft_upcoming_motions(purpose, proposals)
+    ]
+
+
+def find_earliest_times(place_id: int) -> dict[tuple[str, int | None], datetime]:
+    """Return when each upcoming motion can first be decided, by (purpose, proposal id)."""
+    motions = list_upcoming_motions(place_id)
+    return {(purpose, due.subject.id): due.earliest for purpose, due in motions if due.earliest}

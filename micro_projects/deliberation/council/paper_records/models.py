@@ -1,0 +1,63 @@
+"""The table of paper records."""
+
+from datetime import datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from micro_projects.community.files.models import File
+from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.deliberation.council.paper_records.rules import Proceedings
+from micro_projects.extensions import Base
+
+
+class PaperRecord(Base):
+    """A session's signed record as the moderator entered it. A correction is a new row; the newest one counts."""
+
+    __tablename__ = "paper_record"
+    __table_args__ = (
+        CheckConstraint("started_at < ended_at AND ended_at <= entered_at", name="times"),
+        CheckConstraint("reviewed_by IS NULL OR reviewed_by <> entered_by", name="second_person"),
+        CheckConstraint("reviewed_by IS NOT NULL OR NOT confirmed", name="reviewed"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), index=True)
+    started_at: Mapped[datetime]
+    ended_at: Mapped[datetime]
+    proceedings_json: Mapped[str]
+    results_json: Mapped[str]
+    """The quorum and results computed on entry, which the second attendee sees. Confirming must reproduce them."""
+    scan_id: Mapped[int] = mapped_column(ForeignKey("file.id"))
+    entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    entered_at: Mapped[datetime]
+    reviewed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """The attendee who confirmed or returned the record."""
+    reviewed_at: Mapped[datetime | None]
+    confirmed: Mapped[bool] = mapped_column(default=False)
+    return_reason: Mapped[str] = mapped_column(default="")
+
+    scan: Mapped[File] = relationship(lazy="joined")
+
+    @property
+    def proceedings(self) -> Proceedings:
+        """The attendance and votes."""
+        return Proceedings.from_json(self.proceedings_json)
+
+    def may_be_reviewed_by(self, person_id: int) -> bool:
+        """Return whether the person attended and did not enter the record."""
+        return person_id != self.entered_by and person_id in self.proceedings.attendance
+
+
+_ENTERED = (
+    "session_id started_at ended_at proceedings_json results_json scan_id entered_by entered_at".split()
+)
+never_deleted("paper_record")
+add_check_trigger(
+    "paper_record_fixed",
+    "paper_record",
+    when="UPDATE",
+    sqlite_if=" OR ".join(
+        ["OLD.reviewed_by IS NOT NULL", *(f"NEW.{column} <> OLD.{column}" for column in _ENTERED)]
+    ),
+)

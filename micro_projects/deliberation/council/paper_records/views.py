@@ -1,0 +1,176 @@
+"""Pages for entering and checking the record of a session held on paper."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.rules import READERS, WIDTHS
+from micro_projects.deliberation.council.blueprint import bp
+from micro_projects.deliberation.council.convening.pages import session_page
+from micro_projects.deliberation.council.paper_records import actions, queries, rules
+from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
+from micro_projects.deliberation.council.recusals.queries import challenges_in
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.council.sessions import stored_messages
+from micro_projects.deliberation.council.sessions.forms import Reason
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.rules import CHANNELS, MOTION_STATES
+from micro_projects.deliberation.council.sessions.state import load_session_state
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.forms import format_errors
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.preview import publish
+
+
+@bp.route("/sessions/<code>/paper", methods=["GET", "POST"])
+@allow("session.enter_record")
+def enter_record(code: str) -> Any:
+    """Enter or correct a session's paper record."""
+    session, place = session_queries.session_and_place(code)
+    permit(get_actor(), "session.enter_record", place.id, place.path)
+    session_state = load_session_state(session)
+    form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id))
+
+    def save(now: datetime) -> None:
+        """Store the scan and the record."""
+        started_at, ended_at = (field.data.replace(tzinfo=ZONE) for field in (form.started_at, form.ended_at))
+        scan_id = _attach_scan(form, session, now)
+        actions.enter_record(
+            get_actor(), session, started_at, ended_at, form.build_proceedings(), scan_id, now
+        )
+
+    def render(refused: Refused | None) -> str:
+        """Render the form, naming the item of each error."""
+        errors = stored_messages.format_item_refusal(refused)
+        for vote in form.votes:
+            errors += [
+                stored_messages.format_item_error(vote.item.number, line) for line in format_errors(vote)
+            ]
+        return render_template(
+            "deliberation/council/paper/enter.html",
+            session=session,
+            place=place,
+            hall=session_state,
+            form=form,
+            extra=errors,
+            recordable=session.state in rules.RECORDABLE,
+            shown=stored_messages.format_stored_message,
+        )
+
+    return handle_form(form, save, render, url_for("council.review_record", code=code))
+
+
+def _attach_scan(form: RecordForm, session: CouncilSession, now: datetime) -> int:
+    """Store the uploaded scan privately, because it bears signatures, and return its id or the earlier scan's."""
+    if form.scan.prepared is None:
+        assert form.earlier is not None
+        return form.earlier.scan_id
+    with force_chinese():
+        title = _("会议%(code)s的纸面记录", code=session.code)
+    owner = session.ref, session.place_id, session.path
+    return attach_file(get_actor(), form.scan.prepared, *owner, title, now, public=False).id
+
+
+@bp.get("/sessions/<code>/paper/review")
+@allow("session.read_record")
+def review_record(code: str) -> str:
+    """Show the paper record with its scan and computed results."""
+    return _render_review(code, ReturnForm())
+
+
+def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) -> str:
+    """Render the record, with the buttons to confirm or return it for an attendee who may."""
+    session, place = session_queries.session_and_place(code)
+    permit(get_actor(), "session.read_record", place.id, place.path)
+    record = queries.find_record(session.id)
+    record_version(record.id if record else 0)
+    return render_template(
+        "deliberation/council/paper/review.html",
+        session=session,
+        place=place,
+        hall=load_session_state(session),
+        record=record,
+        results=json.loads(record.results_json) if record else None,
+        recordable=session.state in rules.RECORDABLE,
+        may_review=record is not None and record.may_be_reviewed_by(get_actor().id),
+        chairs=session_queries.chairs(get_actor(), session),
+        form=form,
+        extra=stored_messages.format_item_refusal(refused),
+        shown=stored_messages.format_stored_message,
+        channels=CHANNELS,
+        opens_scan=get_actor().holds(READERS | {"council_member"}, place.path),
+        photo_width=max(WIDTHS),
+        motion_labels=MOTIONS,
+        outcomes=MOTION_STATES,
+    )
+
+
+def _require_same_record(session: CouncilSession) -> None:
+    """Raise `Refused` if the record was corrected after the page was loaded."""
+    record = queries.find_record(session.id)
+    require_unchanged(record.id if record else 0)
+
+
+@bp.post("/sessions/<code>/paper/confirm")
+@allow("session.review_record")
+def confirm_record(code: str) -> Any:
+    """Confirm the paper record, after a preview of the minutes and notices that this publishes."""
+    session = session_queries.session(code)
+
+    def confirm(now: datetime) -> None:
+        """Confirm the record that was shown."""
+        _require_same_record(session)
+        actions.confirm_record(get_actor(), session, now)
+
+    return handle_form(
+        None,
+        confirm,
+        lambda refused: _render_review(code, ReturnForm(None), refused),
+        url_for("council.session", code=code),
+        within=publish,
+    )
+
+
+@bp.post("/sessions/<code>/paper/return")
+@allow("session.review_record")
+def return_record(code: str) -> Any:
+    """Send the paper record back to the moderator."""
+    session, form = session_queries.session(code), ReturnForm()
+
+    def send_back(now: datetime) -> None:
+        """Return the record that was shown."""
+        _require_same_record(session)
+        actions.return_record(get_actor(), session, form.reason.data, now)
+
+    return handle_form(
+        form,
+        send_back,
+        lambda refused: _render_review(code, form, refused),
+        url_for("council.review_record", code=code),
+    )
+
+
+@bp.post("/sessions/<code>/not-held")
+@allow("session.enter_record")
+def report_not_held(code: str) -> Any:
+    """Publish that a session did not take place."""
+    session, form = session_queries.session(code), Reason()
+    return handle_form(
+        form,
+        lambda now: actions.report_not_held(get_actor(), session, form.reason.data, now),
+        lambda refused: session_page(code, cancel=form, extra=format_refusal_lines(refused)),
+        url_for("council.session", code=code),
+        within=publish,
+    )

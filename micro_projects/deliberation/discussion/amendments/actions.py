@@ -1,0 +1,237 @@
+"""Commands to amend a proposal and to merge proposals by agreement of their authors (P7)."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import hand_over_followers
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.discussion import notifications, queries, rules
+from micro_projects.deliberation.discussion.models import Merge, MergePart
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.rules import HELD
+from micro_projects.disclosure.notices.actions import require_gate
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require
+from micro_projects.proposals.proposal import actions as proposal_actions
+from micro_projects.proposals.proposal import disclosure_actions, procedure_actions, seconding_queries
+from micro_projects.proposals.proposal import notifications as proposal_notifications
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal import rules as proposal_rules
+from micro_projects.proposals.proposal.models import Proposal, Second
+from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.transitions import require_author, require_no_vote, transition_proposal
+from micro_projects.web.access import permit
+
+
+def may_amend(proposal: Proposal) -> bool:
+    """Return whether a proposal can be amended: it is under discussion, or owes a new version after an objection."""
+    if proposal.state == "screened_in":
+        return proposal_queries.rerun_pending(proposal.id)
+    return rules.may_speak(proposal.state)
+
+
+def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
+    """Add a new version of a proposal's text for its author. Earlier versions and their comments are retained (P7).
+
+    Raises `Refused` if the text is unchanged or the council is voting on the proposal.
+    """
+    permit(by, "deliberation.amend", proposal.place_id, proposal.path)
+    behalf = require_author(by, proposal)
+    require(may_amend(proposal), rules.NOT_DELIBERATING)
+    require_no_vote(proposal)
+    words = proposal_actions.validate_text(proposal, words)
+    old = proposal_queries.text_of(proposal_queries.version(proposal.id, proposal.version))
+    require(words != old, rules.NOTHING_CHANGED)
+    proposal_actions.add_version(proposal, words, proposal.author_id, now)
+    audit_trail.write_audit_entry(
+        by, "proposal.amend", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
+    )
+    disclosure_actions.settle_rerun(by, proposal, now)
+    if words.estimate > old.estimate:
+        procedure_actions.apply_limit(by, proposal, words.estimate, now)
+
+
+def offer_merge(
+    by: Actor, survivor: Proposal, others: Sequence[Proposal], words: Text, now: datetime
+) -> Merge:
+    """Create and return an offer to merge `others` into `survivor` under the joint text `words`.
+
+    The offering author's consent is implied and the other authors are notified. If one author owns all the
+    proposals, they are merged at once.
+    """
+    permit(by, "deliberation.merge", survivor.place_id, survivor.path)
+    behalf = require_author(by, survivor)
+    parts = [survivor, *others]
+    require(others and len({proposal.id for proposal in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
+    can_merge = all(
+        proposal.state == "deliberating" and proposal.cycle_id == survivor.cycle_id for proposal in parts
+    )
+    require(can_merge, rules.NOT_DELIBERATING)
+    require(
+        not any(proposal_queries.rerun_pending(proposal.id) for proposal in parts),
+        proposal_rules.RERUN_PENDING,
+    )
+    require(not queries.open_merges([proposal.id for proposal in parts]), rules.MERGE_OPEN)
+    words = proposal_actions.validate_text(survivor, words)
+    proposal_actions.require_no_contact(words)
+    offer = Merge(
+        token=secrets.token_urlsafe(9),
+        survivor_id=survivor.id,
+        **words.columns(),
+        offered_by=by.id,
+        due_at=place_queries.due_after(now, rules.MERGE_DAYS),
+        at=now,
+        outcome="open",
+    )
+    db.session.add(offer)
+    db.session.flush()
+    own_ids = {proposal.id for proposal in parts if proposal.author_id == survivor.author_id}
+    db.session.add_all(
+        MergePart(
+            merge_id=offer.id,
+            proposal_id=proposal.id,
+            version=proposal.version,
+            agreed=True if proposal.id in own_ids else None,
+            answered_at=now if proposal.id in own_ids else None,
+            reason="",
+        )
+        for proposal in parts
+    )
+    db.session.flush()
+    audit_trail.write_audit_entry(
+        by,
+        "proposal.offer_merge",
+        survivor.ref,
+        now,
+        on_behalf_of=behalf,
+        others=[proposal.id for proposal in others],
+    )
+    for proposal in others:
+        notifications.send(
+            {proposal.author_id} - {survivor.author_id}, notifications.MERGE_OFFERED, proposal, now
+        )
+    proposal_notifications.pass_on(
+        [proposal for proposal in others if proposal.id not in own_ids], notifications.TELL_OF_MERGE, now
+    )
+    if len(own_ids) == len(parts):
+        _merge_proposals(by, offer, now)
+    return offer
+
+
+def answer_merge(
+    by: Actor, offer: Merge, proposal: Proposal, agreed: bool, now: datetime, *, reason: str = ""
+) -> None:
+    """Record an author's answer to a merge offer.
+
+    The last agreement performs the merge. Declining requires a reason and ends the offer.
+    """
+    permit(by, "deliberation.answer_merge", proposal.place_id, proposal.path)
+    behalf = require_author(by, proposal)
+    require(offer.outcome == "open", rules.MERGE_CLOSED)
+    require(now < offer.due_at, rules.MERGE_LATE)
+    require(agreed or reason, rules.REASON_NEEDED)
+    parts = queries.merge_parts(offer.id)
+    part = next((merge_part for merge_part, involved, _ in parts if involved.id == proposal.id), None)
+    require(part is not None and part.agreed is None, rules.MERGE_ANSWERED)
+    assert part is not None
+    part.agreed, part.answered_at, part.reason = agreed, now, "" if agreed else reason
+    db.session.flush()
+    audit_trail.write_audit_entry(
+        by, "proposal.answer_merge", proposal.ref, now, on_behalf_of=behalf, agreed=agreed
+    )
+    decided = rules.agreed({merge_part.proposal_id: merge_part.agreed for merge_part, _, _ in parts})
+    if decided is False:
+        offer.outcome, offer.closed_at = "declined", now
+        for _, involved, _ in parts:
+            notifications.send([involved.author_id], notifications.NOT_MERGED, involved, now)
+    elif decided:
+        _merge_proposals(by, offer, now)
+
+
+def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
+    """Merge the proposals into the surviving one, or close the offer as stale if they have changed since."""
+    parts = queries.merge_parts(offer.id)
+    if not _are_parts_unchanged(parts):
+        _close_offer(by, offer, "stale", now)
+        return
+    require_no_vote(*(proposal for _, proposal, _ in parts))
+    for _, proposal, _ in parts:
+        if proposal.id != offer.survivor_id:
+            _require_no_objections(proposal, now)
+    offer.outcome, offer.closed_at = "agreed", now
+    survivor = proposal_queries.by_id(offer.survivor_id)
+    proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
+    audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
+    procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
+    _join_seconds(survivor, [proposal for _, proposal, _ in parts if proposal.id != survivor.id], now)
+    for _, proposal, _ in parts:
+        if proposal.id != survivor.id:
+            proposal.merged_into_id = survivor.id
+            hand_over_followers(proposal.ref, survivor.ref, now)
+            transition_proposal(proposal, "merge", by=by, at=now, into=survivor.code)
+        notifications.send([proposal.author_id], notifications.MERGED, proposal, now)
+
+
+def _require_no_objections(proposal: Proposal, now: datetime) -> None:
+    """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that."""
+    open_count = sum(log_queries.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
+    require(not open_count, HELD, open=open_count)
+    if opinion_queries.held(proposal):
+        require_gate(proposal.ref, "D1", now)
+
+
+def _are_parts_unchanged(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
+    """Return whether every proposal in a merge offer is still under discussion, unchanged and owing no new version."""
+    unchanged = all(
+        proposal.state == "deliberating" and proposal.version == part.version for part, proposal, _ in parts
+    )
+    return unchanged and not any(proposal_queries.rerun_pending(proposal.id) for _, proposal, _ in parts)
+
+
+def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime) -> None:
+    """Add the merged proposals' supporters to the surviving proposal, without duplicates or its own author."""
+    entries = {
+        entry_id
+        for proposal in merged
+        for entry_id in seconding_queries.seconding_entries(proposal.id, survivor.place_id)
+    }
+    entries -= set(seconding_queries.seconding_entries(survivor.id, survivor.place_id))
+    author_entry = proposal_queries.entry_of(survivor.author_id, survivor.place_id)
+    entries -= {author_entry.id} if author_entry else set()
+    db.session.add_all(
+        Second(proposal_id=survivor.id, entry_id=entry_id, at=now) for entry_id in sorted(entries)
+    )
+    survivor.seconds += len(entries)
+    db.session.flush()
+
+
+def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
+    """End a merge offer that has expired or whose proposals have changed; run by the scheduler."""
+    survivor = proposal_queries.by_id(offer.survivor_id)
+    permit(by, "deliberation.end_merge", survivor.place_id, survivor.path)
+    require(offer.outcome == "open", rules.MERGE_CLOSED)
+    if not _are_parts_unchanged(queries.merge_parts(offer.id)):
+        _close_offer(by, offer, "stale", now)
+    elif now >= offer.due_at:
+        _close_offer(by, offer, "expired", now)
+
+
+def _close_offer(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
+    """Close a merge offer without merging, and notify the proposals' authors."""
+    offer.outcome, offer.closed_at = outcome, now
+    db.session.flush()
+    parts = queries.merge_parts(offer.id)
+    audit_trail.write_audit_entry(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
+    for _, proposal, _ in parts:
+        notifications.send([proposal.author_id], notifications.MERGE_ENDED, proposal, now)
+
+
+def words_of(offer: Merge) -> Text:
+    """Return a merge offer's joint text."""
+    return offer.words

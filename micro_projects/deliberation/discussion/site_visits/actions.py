@@ -1,0 +1,220 @@
+"""Commands to plan, join, leave, cancel and report site visits."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.models import File
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.discussion import notifications, rules
+from micro_projects.deliberation.discussion.contributions import (
+    clean_contribution,
+    get_author_id,
+    get_on_behalf_of,
+)
+from micro_projects.deliberation.discussion.site_visits import queries
+from micro_projects.deliberation.discussion.site_visits import rules as site_visit_rules
+from micro_projects.deliberation.discussion.site_visits.models import (
+    SiteVisit,
+    VisitCancelled,
+    VisitJoin,
+    VisitPhoto,
+    VisitPresent,
+    VisitReport,
+)
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log.writer import disclose_about
+from micro_projects.extensions import db
+from micro_projects.kernel import pii
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.text import clean_line
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参加，照片%(photos)d张。")
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """Input for announcing a site visit."""
+
+    starts_at: datetime
+    meeting: str
+    leader: str
+    look_at: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class VisitFindings:
+    """Input for a site visit's report."""
+
+    text: str
+    came: Collection[int]
+    """Person ids of those who signed up and attended."""
+    others: Sequence[str] = ()
+    """Names of other participants."""
+    photos: Sequence[tuple[StoredUpload, str]] = ()
+    """Prepared photos, each with its alt text."""
+
+
+def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
+    """Announce and return a future site visit for a proposal under discussion, and notify the author."""
+    permit(by, "deliberation.plan_visit", proposal.place_id, proposal.path)
+    require(queries.may_plan(by, proposal), site_visit_rules.NOT_PLANNER)
+    require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(now < what.starts_at, site_visit_rules.IN_THE_PAST)
+    pii.require_no_personal_numbers(what.look_at)
+    visit = SiteVisit(
+        token=secrets.token_urlsafe(9),
+        proposal_id=proposal.id,
+        starts_at=what.starts_at,
+        meeting=clean_contribution(what.meeting, site_visit_rules.LONGEST),
+        leader=clean_contribution(what.leader, site_visit_rules.LONGEST),
+        look_at=what.look_at,
+        by_id=by.id,
+        at=now,
+        report_due_at=place_queries.due_after(what.starts_at, site_visit_rules.REPORT_DAYS),
+    )
+    db.session.add(visit)
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
+    if by.person_id != proposal.author_id:
+        notifications.visit(
+            [proposal.author_id], notifications.VISIT_PLANNED, proposal, now, at=visit.starts_at
+        )
+    return visit
+
+
+def join(
+    by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime, *, entry: RollEntry | None = None
+) -> None:
+    """Sign a resident up for an upcoming site visit. A community worker passes `entry` to act on their behalf."""
+    permit(by, "deliberation.join_visit", proposal.place_id, proposal.path)
+    person_id = get_author_id(by, proposal, entry)
+    _require_coming(visit, now)
+    require(queries.joined(visit.id, person_id) is None, site_visit_rules.IS_COMING)
+    db.session.add(VisitJoin(visit_id=visit.id, person_id=person_id, at=now, left_at=None))
+    db.session.flush()
+    audit_trail.write_audit_entry(
+        by,
+        "deliberation.join_visit",
+        proposal.ref,
+        now,
+        on_behalf_of=get_on_behalf_of(by, person_id),
+        visit=visit.token,
+    )
+
+
+def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> None:
+    """Withdraw `by`'s sign-up for a site visit that has not started."""
+    permit(by, "deliberation.leave_visit", proposal.place_id, proposal.path)
+    _require_coming(visit, now)
+    row = queries.joined(visit.id, by.id)
+    require(row is not None, site_visit_rules.NOT_COMING)
+    assert row is not None
+    row.left_at = now
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "deliberation.leave_visit", proposal.ref, now, visit=visit.token)
+
+
+def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: datetime) -> None:
+    """Cancel an unreported site visit, before or after its date, and notify the author and those signed up."""
+    permit(by, "deliberation.cancel_visit", proposal.place_id, proposal.path)
+    require(queries.may_plan(by, proposal), site_visit_rules.NOT_PLANNER)
+    _require_open(visit)
+    reason = clean_contribution(reason, site_visit_rules.LONGEST)
+    db.session.add(VisitCancelled(visit_id=visit.id, by_id=by.id, at=now, reason=reason))
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
+    recipients = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
+    notifications.visit(
+        recipients, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
+    )
+
+
+def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings, now: datetime) -> None:
+    """Record and publish a site visit's participants, findings and photos. Allowed once, after its start time."""
+    permit(by, "deliberation.report_visit", proposal.place_id, proposal.path)
+    require(queries.may_plan(by, proposal), site_visit_rules.NOT_PLANNER)
+    _require_open(visit)
+    require(visit.starts_at <= now, site_visit_rules.NOT_YET)
+    text = clean_contribution(what.text, site_visit_rules.LONGEST)
+    signed_up = queries.coming(visit.id)
+    others = [name for name in map(clean_line, what.others) if name]
+    require(
+        len(others) <= site_visit_rules.MOST_NAMED,
+        site_visit_rules.TOO_MANY_NAMED,
+        most=site_visit_rules.MOST_NAMED,
+    )
+    for name in others:
+        pii.require_no_personal_numbers(name)
+    attended = [(person_id, signed_up[person_id]) for person_id in signed_up if person_id in what.came]
+    require(attended or others, site_visit_rules.NOBODY_CAME)
+    present = [VisitPresent(visit_id=visit.id, person_id=person_id, name="") for person_id, _ in attended]
+    present += [VisitPresent(visit_id=visit.id, person_id=None, name=name) for name in others]
+    for number, row in enumerate(present, 1):
+        row.number = number
+    db.session.add(VisitReport(visit_id=visit.id, by_id=by.id, at=now, found=text, count=len(present)))
+    db.session.flush()
+    files = [
+        attach_file(by, upload, proposal.ref, proposal.place_id, proposal.path, alt, now)
+        for upload, alt in what.photos
+    ]
+    db.session.add_all([*present, *(VisitPhoto(visit_id=visit.id, file_id=file.id) for file in files)])
+    db.session.flush()
+    audit_trail.write_audit_entry(
+        by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present)
+    )
+    recipients = set(signed_up) | {proposal.author_id}
+    notifications.visit(recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
+    _disclose_report(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
+
+
+def _disclose_report(
+    visit: SiteVisit,
+    proposal: Proposal,
+    text: str,
+    names: Sequence[str],
+    photos: Sequence[File],
+    now: datetime,
+) -> None:
+    """Publish a site visit's report, participants and photo hashes in the public log."""
+    disclose_about(
+        proposal,
+        "visit.reported",
+        build_message(
+            REPORTED, code=proposal.code, title=proposal.title, came=len(names), photos=len(photos)
+        ),
+        at=now,
+        facts={
+            "proposal": proposal.code,
+            "version": proposal.version,
+            "site_visit": visit.token,
+            "visited_at": visit.starts_at.isoformat(),
+            "led_by": mark_person_name(visit.leader),
+            "took_part": [mark_person_name(name) for name in names],
+            "seen_there": mark_user_text(text),
+            "photos": [photo.sha256.hex() for photo in photos],
+        },
+    )
+
+
+def _require_open(visit: SiteVisit) -> None:
+    """Raise `Refused` if the site visit has been cancelled or already reported."""
+    reported, cancelled = queries.outcome(visit.id)
+    require(not cancelled, site_visit_rules.IS_CANCELLED)
+    require(not reported, site_visit_rules.IS_REPORTED)
+
+
+def _require_coming(visit: SiteVisit, now: datetime) -> None:
+    """Raise `Refused` if the site visit has been cancelled or reported, or has already started."""
+    _require_open(visit)
+    require(now < visit.starts_at, site_visit_rules.STARTED)

@@ -1,0 +1,112 @@
+"""Forms for site visits. They validate input format only."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any
+
+from flask_babel import lazy_gettext as _l
+from wtforms import DateTimeLocalField, SelectMultipleField, StringField, TextAreaField, widgets
+from wtforms.fields import SelectChoice
+from wtforms.validators import Optional
+
+from micro_projects.community.files.forms import AltField, PhotoField
+from micro_projects.deliberation.discussion.site_visits import rules
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.forms import Form, at_most, required, to_half_width
+
+
+class PlanForm(Form):
+    """Form for planning a site visit."""
+
+    starts_at = DateTimeLocalField(
+        _l("踏勘日期和时间"),
+        [required(_l("请填写日期和时间。"))],
+        format=["%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"],
+        description=_l("选居民方便的时间，周末或傍晚去的人多。"),
+    )
+    meeting = StringField(
+        _l("集合地点"), [required(), at_most(120)], description=_l("写得第一次来的人也找得到。")
+    )
+    leader = StringField(_l("谁带队"), [required(), at_most(60)], description=_l("姓名和身份，会公开。"))
+    look_at = TextAreaField(
+        _l("查看要点"),
+        [at_most(600)],
+        description=_l("例如：管线从哪里过、晚上亮不亮。"),
+        render_kw={"rows": 3},
+    )
+
+    def when(self) -> datetime:
+        """Return the entered start time as an aware datetime in the local time zone."""
+        when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
+        return when
+
+
+class JoinForm(Form):
+    """Form with which a community worker signs a resident up for a site visit."""
+
+    resident = StringField(
+        _l("代哪位居民报名"),
+        [required(), at_most(80)],
+        description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[to_half_width],
+    )
+
+
+class CancelForm(Form):
+    """Form for cancelling a site visit."""
+
+    reason = TextAreaField(
+        _l("取消原因"), [required(), at_most(300)], description=_l("会公开，报了名的人会收到通知。")
+    )
+
+
+class ReportForm(Form):
+    """Form for a site visit's report: participants, findings and up to three photos."""
+
+    came = SelectMultipleField(
+        _l("到场的报名者"),
+        [Optional()],
+        choices=[],
+        coerce=int,
+        option_widget=widgets.CheckboxInput(),
+        widget=widgets.ListWidget(prefix_label=False),
+    )
+    others = TextAreaField(
+        _l("其他参加人"),
+        [at_most(1200)],
+        description=_l("一行一位，写姓名和身份，例如“街道市政科工作人员”。会公开；不愿公开姓名的写称呼。"),
+        render_kw={"rows": 3},
+    )
+    found = TextAreaField(
+        _l("看到了什么"),
+        [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
+        description=_l("现场是什么样，和提案说的一样不一样，有什么要改。"),
+    )
+    photo1 = PhotoField(_l("照片一"))
+    alt1 = AltField(_l("照片一说明"), of="photo1")
+    photo2 = PhotoField(_l("照片二"))
+    alt2 = AltField(_l("照片二说明"), of="photo2")
+    photo3 = PhotoField(_l("照片三"))
+    alt3 = AltField(_l("照片三说明"), of="photo3")
+
+    def __init__(self, *args: Any, coming: Mapping[int, str], **kwargs: Any) -> None:
+        """Build a site visit's report form; `coming` maps the ids of those who signed up to their names."""
+        super().__init__(*args, **kwargs)
+        self.came.choices = [SelectChoice(person_id, name) for person_id, name in coming.items()]
+        if not coming:
+            del self.came
+
+    def who_came(self) -> list[int]:
+        """Return the person ids of the signed-up people who were marked as attending."""
+        return list(self.came.data or ()) if "came" in self else []
+
+    def names(self) -> list[str]:
+        """Return the other participants' names, one per line entered."""
+        return (self.others.data or "").splitlines()
+
+    def photos(self) -> list[tuple[Any, str]]:
+        """Return the uploaded photos as (prepared image, alt text) pairs."""
+        pairs = ((self.photo1, self.alt1), (self.photo2, self.alt2), (self.photo3, self.alt3))
+        return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]

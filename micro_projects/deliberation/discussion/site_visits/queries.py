@@ -1,0 +1,204 @@
+"""Queries on site visits, their participants and outstanding reports."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, Executable, Select, String, cast, exists, func, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files.models import File
+from micro_projects.community.people.models import Person
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.discussion.site_visits import rules
+from micro_projects.deliberation.discussion.site_visits.models import (
+    SiteVisit,
+    VisitCancelled,
+    VisitJoin,
+    VisitPhoto,
+    VisitPresent,
+    VisitReport,
+)
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal.models import Proposal
+
+
+@dataclass(slots=True)
+class Visit:
+    """A site visit prepared for display."""
+
+    plan: SiteVisit
+    planner: str
+    report: VisitReport | None
+    cancelled: VisitCancelled | None
+    coming: list[tuple[int, str]] = field(default_factory=list)
+    """(person id, public name) of those signed up."""
+    present: list[str] = field(default_factory=list)
+    photos: list[File] = field(default_factory=list)
+    led_by: str = ""
+    seen: str = ""
+    """The report's findings. Like `led_by` and `present`, masked where the public log was redacted."""
+
+    def state(self, now: datetime) -> str:
+        """Return the site visit's state at `now`: ``coming``, ``owed`` (report pending), ``overdue``, ``reported``
+        or ``cancelled``.
+        """
+        return rules.state_of(
+            self.plan.starts_at,
+            self.plan.report_due_at,
+            self.report is not None,
+            self.cancelled is not None,
+            now,
+        )
+
+    def days_over(self, now: datetime) -> int:
+        """Return how many days the visit's report is overdue, rounded up."""
+        return rules.days_over(self.plan.report_due_at, now)
+
+
+def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
+    """Return a page of a proposal's site visits, newest first, in four queries. `after` is a cursor id, or 0."""
+    rows = db.session.execute(*_select_of_proposal(proposal_id, after, newest=not after, limit=limit))
+    visits = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
+    _load_visit_details({item.plan.id: item for item in visits})
+    return visits
+
+
+@built_once
+def _select_of_proposal(
+    proposal_id: int, after: int, *, newest: bool, limit: int
+) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
+    """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
+    leader, findings = (
+        _mask_if_redacted(SiteVisit.leader, "person-"),
+        _mask_if_redacted(VisitReport.found, "said-"),
+    )
+    query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, findings).join(
+        Person, Person.id == SiteVisit.by_id
+    )
+    query = query.outerjoin(VisitReport, VisitReport.visit_id == SiteVisit.id)
+    query = query.outerjoin(VisitCancelled, VisitCancelled.visit_id == SiteVisit.id)
+    query = query.where(SiteVisit.proposal_id == proposal_id)
+    if not newest:
+        query = query.where(SiteVisit.id < after)
+    return query.order_by(SiteVisit.id.desc()).limit(limit)
+
+
+def _mask_if_redacted(text: Any, part: str, *conditions: Any) -> ColumnElement[str]:
+    """Return an SQL expression for a site visit's column `text`, masked if it was redacted from the published
+    report. `part` is the name prefix of the redactable piece (``person-`` or ``said-``), and `own` adds conditions.
+    """
+    return redacted_columns.redact_column(
+        text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *conditions
+    )
+
+
+def _load_visit_details(visits: dict[int, Visit]) -> None:
+    """Add sign-ups, attendees and photos to the visits in place, using three queries."""
+    ids = list(visits)
+    if not ids:
+        return
+    for visit_id, person_id, name in db.session.execute(_select_sign_ups(ids)):
+        visits[visit_id].coming.append((person_id, name))
+    # the first name is the leader's
+    is_own_part = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)
+    name_column = func.coalesce(Person.public_name, VisitPresent.name)
+    attendee_query = (
+        select(
+            VisitPresent.visit_id,
+            _mask_if_redacted(name_column, "person-", is_own_part, LogEntry.issued_at == VisitReport.at),
+        )
+        .join(VisitReport, VisitReport.visit_id == VisitPresent.visit_id)
+        .join(SiteVisit, SiteVisit.id == VisitPresent.visit_id)
+        .outerjoin(Person, Person.id == VisitPresent.person_id)
+        .where(VisitPresent.visit_id.in_(ids))
+    )
+    for visit_id, name in db.session.execute(attendee_query.order_by(VisitPresent.number)):
+        visits[visit_id].present.append(name)
+    photo_query = select(VisitPhoto.visit_id, File).join(File, File.id == VisitPhoto.file_id)
+    for visit_id, file in db.session.execute(
+        photo_query.where(VisitPhoto.visit_id.in_(ids)).order_by(File.id)
+    ):
+        visits[visit_id].photos.append(file)
+
+
+def _select_sign_ups(ids: Sequence[int]) -> Any:
+    """Build the query for the people currently signed up for the given site visits."""
+    query = select(VisitJoin.visit_id, VisitJoin.person_id, Person.public_name)
+    query = query.join(Person, Person.id == VisitJoin.person_id)
+    return query.where(VisitJoin.visit_id.in_(ids), VisitJoin.left_at.is_(None)).order_by(VisitJoin.id)
+
+
+def may_plan(by: Actor, proposal: Proposal) -> bool:
+    """Return whether `by` may manage a proposal's site visits: its author, a community worker, officer or
+    moderator.
+    """
+    return by.person_id == proposal.author_id or by.holds(rules.PLANNERS, proposal.path)
+
+
+def visit(token: str) -> tuple[SiteVisit, Proposal]:
+    """Return the site visit with this URL token and its proposal. Raises `Refused` (404) if there is none."""
+    query = select(SiteVisit, Proposal).join(Proposal, Proposal.id == SiteVisit.proposal_id)
+    row = require_found(db.session.execute(query.where(SiteVisit.token == token)).first(), rules.NO_VISIT)
+    return row[0], row[1]
+
+
+def outcome(visit_id: int) -> tuple[bool, bool]:
+    """Return (is reported, is cancelled) for a site visit."""
+    return db.session.get(VisitReport, visit_id) is not None, db.session.get(
+        VisitCancelled, visit_id
+    ) is not None
+
+
+def coming(visit_id: int) -> dict[int, str]:
+    """Return the public names of those signed up for a site visit, keyed by person id, in sign-up order."""
+    return {row[1]: row[2] for row in db.session.execute(_select_sign_ups([visit_id]))}
+
+
+def joined(visit_id: int, person_id: int) -> VisitJoin | None:
+    """Return a person's active sign-up for a site visit, or None."""
+    query = select(VisitJoin).where(VisitJoin.visit_id == visit_id, VisitJoin.person_id == person_id)
+    return db.session.scalar(query.where(VisitJoin.left_at.is_(None)))
+
+
+def _is_open() -> ColumnElement[bool]:
+    """Return the SQL condition for site visits that are neither reported nor cancelled."""
+    reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
+    cancelled = exists().where(VisitCancelled.visit_id == SiteVisit.id).correlate(SiteVisit)
+    return ~reported & ~cancelled
+
+
+def open_visits() -> ColumnElement[bool]:
+    """Build the SQL condition that a `SiteVisit` is neither reported nor cancelled."""
+    return _is_open()
+
+
+def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str]]:
+    """Return up to `most` (visit, proposal title) pairs that the actor must report on, as planner or community
+    worker.
+    """
+    return [(row[0], row[1]) for row in db.session.execute(*_select_owed_by(actor, now, most))]
+
+
+@built_once
+def _select_owed_by(actor: Actor, now: datetime, most: int) -> Executable:
+    """Build the query for started site visits whose report the actor owes, earliest deadline first."""
+    in_office = in_or_below(SubjectRow.path, actor.paths(*sorted(rules.PLANNERS)))
+    planned = (SiteVisit.by_id == actor.person_id) & ((Proposal.author_id == actor.person_id) | in_office)
+    owes = planned | in_or_below(SubjectRow.path, actor.paths("worker"))
+    return (
+        select(SiteVisit, Proposal.title)
+        .join(Proposal, Proposal.id == SiteVisit.proposal_id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SiteVisit.starts_at <= now, _is_open(), owes)
+        .order_by(SiteVisit.report_due_at, SiteVisit.id)
+        .limit(most)
+    )

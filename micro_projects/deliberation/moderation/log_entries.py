@@ -1,0 +1,76 @@
+"""Public log entries for moderation. They give the reason for hiding, but never the text, author or reporter."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from micro_projects.deliberation.moderation.models import ModerationReview
+from micro_projects.deliberation.moderation.rules import OFFICES
+from micro_projects.disclosure.facts import redactable_parts
+from micro_projects.disclosure.log.writer import disclose
+from micro_projects.kernel.arguments import renamed
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import Sentence, build_message
+
+HIDDEN = {
+    "personal": N_("一条发言因公开了别人的个人信息被隐藏；写的人可以在%(until)s前申诉。"),
+    "insult": N_("一条发言因辱骂、攻击他人被隐藏；写的人可以在%(until)s前申诉。"),
+    "advertising": N_("一条发言因是广告或与议题无关被隐藏；写的人可以在%(until)s前申诉。"),
+    "unlawful": N_("一条发言因违反法律法规被隐藏；写的人可以在%(until)s前申诉。"),
+}
+RESTORED = N_("对隐藏发言的申诉成立，这条发言恢复显示。")
+CONFIRMED = N_("对隐藏发言的申诉不成立，这条发言仍然隐藏。")
+OVERDUE = {
+    "moderator": N_("召集人应在%(until)s前处理一件对发言的举报，逾期没有处理。"),
+    "affairs": N_("居务监督委员会应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
+    "officer": N_("街道专员应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
+    "district": N_("区专员应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
+}
+
+assert set(OVERDUE) == set(OFFICES)
+
+
+def hidden(review: ModerationReview, ground: str, reason: str, office: str, now: datetime) -> None:
+    """Publish a log entry that a contribution was hidden, with the ground, reason and appeal deadline."""
+    facts = {
+        "ground": ground,
+        "reason": redactable_parts.mark_user_text(reason),
+        "decided_by": office,
+        "appeal_until": review.due_at.isoformat(),
+    }
+    _disclose_review("conduct.hidden", build_message(HIDDEN[ground], until=review.due_at), review, facts, now)
+
+
+def appeal_decided(review: ModerationReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
+    """Publish a log entry with the outcome of an appeal against hiding."""
+    facts = {"upheld": upheld, "reason": redactable_parts.mark_user_text(reason), "decided_by": office}
+    _disclose_review(
+        "conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now
+    )
+
+
+@renamed(held="office")
+def overdue(review: ModerationReview, office: str, until: datetime, now: datetime) -> None:
+    """Publish a log entry that the role `office` missed the deadline `until` on a report or appeal."""
+    facts = {
+        "step": "report" if review.state == "open" else "appeal",
+        "until": until.isoformat(),
+        "held_by": office,
+        "passed_to": review.office if review.office != office else None,
+    }
+    _disclose_review("conduct.overdue", build_message(OVERDUE[office], until=until), review, facts, now)
+
+
+def _disclose_review(
+    kind: str, sentence: Sentence, review: ModerationReview, facts: dict[str, Any], now: datetime
+) -> None:
+    """Append an entry about a moderation review to the public log."""
+    disclose(
+        kind,
+        sentence,
+        place_id=review.place_id,
+        path=review.path,
+        at=now,
+        facts={"review": review.token, "words": review.kind, **facts},
+    )

@@ -1,0 +1,170 @@
+"""Public moderation statistics for a community, by month and by ground for hiding."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import Select, and_, case, func, select
+
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.deliberation.moderation.actions import month_of
+from micro_projects.deliberation.moderation.models import (
+    Contribution,
+    HiddenReading,
+    ModerationDecision,
+    ModerationReview,
+    Report,
+)
+from micro_projects.deliberation.moderation.rules import GROUNDS, HIDING
+from micro_projects.extensions import db
+
+
+@dataclass
+class MonthlyCounts:
+    """Moderation counts for one month. Posts, reports and decisions each count in the month they were made."""
+
+    said: int = 0
+    reported: int = 0
+    kept: int = 0
+    hidden: int = 0
+    restored: int = 0
+    by_ground: Counter[str] = field(default_factory=Counter)
+    """Number of hidden contributions per ground."""
+
+    def add(self, other: MonthlyCounts) -> None:
+        """Add another month's counts to these, in place."""
+        for name in ("said", "reported", "kept", "hidden", "restored"):
+            setattr(self, name, getattr(self, name) + getattr(other, name))
+        self.by_ground += other.by_ground
+
+
+class PendingCounts(NamedTuple):
+    """Numbers of undecided and overdue reviews assigned to one role."""
+
+    office: str
+    waiting: int
+    overdue: int
+
+
+class HiddenPostRow(NamedTuple):
+    """Row of the public list: a review that hid a contribution, its decisions and how often the text was viewed."""
+
+    review: ModerationReview
+    hide: ModerationDecision
+    appeal: ModerationDecision | None
+    readings: int
+
+    @property
+    def shown_again(self) -> bool:
+        """Whether the contribution is visible again."""
+        return self.review.state not in HIDING
+
+
+def months(place_id: int) -> dict[str, MonthlyCounts]:
+    """Return a community's moderation counts keyed by month (``2026-03``), newest first. Runs three queries."""
+    by_month: dict[str, MonthlyCounts] = {}
+
+    def get_month(at: datetime) -> MonthlyCounts:
+        """Return the moderation counters for the month containing `at`, creating them if needed."""
+        return by_month.setdefault(month_of(at), MonthlyCounts())
+
+    post_counts = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)
+    for name, count in db.session.execute(post_counts.group_by(Contribution.month)):
+        by_month.setdefault(name, MonthlyCounts()).said += count
+    reported = select(Report.at).join(ModerationReview).where(ModerationReview.place_id == place_id)
+    for at in db.session.scalars(reported):
+        get_month(at).reported += 1
+    decided = select(ModerationDecision.at, ModerationDecision.outcome, ModerationDecision.ground).join(
+        ModerationReview
+    )
+    for at, outcome, ground in db.session.execute(decided.where(ModerationReview.place_id == place_id)):
+        month = get_month(at)
+        month.kept += outcome == "keep"
+        month.restored += outcome == "restore"
+        if outcome == "hide":
+            month.hidden += 1
+            month.by_ground[ground] += 1
+    return dict(sorted(by_month.items(), reverse=True))
+
+
+def total(by_month: dict[str, MonthlyCounts]) -> MonthlyCounts:
+    """Return the sum of all months' moderation counts."""
+    totals = MonthlyCounts()
+    for month in by_month.values():
+        totals.add(month)
+    return totals
+
+
+def waiting(place_id: int, now: datetime) -> list[PendingCounts]:
+    """Count a community's undecided and overdue reports and appeals, per responsible role."""
+    return [
+        PendingCounts(row[0], row[1], row[2] or 0)
+        for row in db.session.execute(*_select_waiting(place_id, now))
+    ]
+
+
+@built_once
+def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
+    """Build the query counting a community's pending and overdue reviews per responsible role."""
+    late = func.sum(case((ModerationReview.due_at <= now, 1), else_=0))
+    return (
+        select(ModerationReview.office, func.count(), late)
+        .where(ModerationReview.place_id == place_id, ModerationReview.state.in_(("open", "appealed")))
+        .group_by(ModerationReview.office)
+        .order_by(ModerationReview.office)
+    )
+
+
+def list_hidden_posts(place_id: int, before: int, limit: int) -> Sequence[HiddenPostRow]:
+    """Return up to `limit` of a community's reviews that hid a contribution, newest first.
+
+    `before` is the pagination cursor: a review id, or 0 for the first page.
+    """
+    appeal_decision = get_alias(ModerationDecision, "second")
+    view_count = select(func.count()).where(HiddenReading.review_id == ModerationReview.id)
+    query = (
+        select(
+            ModerationReview,
+            ModerationDecision,
+            appeal_decision,
+            view_count.correlate(ModerationReview).scalar_subquery(),
+        )
+        .join(
+            ModerationDecision,
+            and_(ModerationDecision.review_id == ModerationReview.id, ModerationDecision.outcome == "hide"),
+        )
+        .outerjoin(
+            appeal_decision, and_(appeal_decision.review_id == ModerationReview.id, appeal_decision.on_appeal)
+        )
+        .where(ModerationReview.place_id == place_id)
+        .order_by(ModerationReview.id.desc())
+        .limit(limit)
+    )
+    if before:
+        query = query.where(ModerationReview.id < before)
+    return [HiddenPostRow(*row) for row in db.session.execute(query)]
+
+
+def as_json(by_month: dict[str, MonthlyCounts], pending: Sequence[PendingCounts]) -> dict[str, object]:
+    """Return the monthly, total and pending moderation counts as a JSON-ready dict."""
+
+    def serialize_counts(month: MonthlyCounts) -> dict[str, object]:
+        """Return one month's moderation counts as a JSON-ready dict."""
+        return {
+            "said": month.said,
+            "reported": month.reported,
+            "kept": month.kept,
+            "hidden": month.hidden,
+            "restored": month.restored,
+            "hidden_by_ground": {ground: month.by_ground[ground] for ground in GROUNDS},
+        }
+
+    return {
+        "total": serialize_counts(total(by_month)),
+        "months": [{"month": name, **serialize_counts(month)} for name, month in by_month.items()],
+        "waiting": [role_counts._asdict() for role_counts in pending],
+    }

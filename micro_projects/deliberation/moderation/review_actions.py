@@ -1,0 +1,322 @@
+"""Moderation commands: report, hide or keep, appeal, and view hidden text.
+
+A review goes to the first role in `rules.CHAIN` that has a holder with no conflict of interest. Nobody decides on a
+contribution that they wrote, reported or are named in, and nobody decides twice in one review.
+"""
+
+from __future__ import annotations
+
+import secrets
+from datetime import datetime
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places.queries import due_after
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.moderation import (
+    hookspecs,
+    log_entries,
+    notifications,
+    review_queries,
+    rules,
+)
+from micro_projects.deliberation.moderation.models import (
+    Contribution,
+    HiddenReading,
+    ModerationAppeal,
+    ModerationDecision,
+    ModerationReview,
+    Report,
+)
+from micro_projects.deliberation.moderation.rules import MACHINE
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require
+from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.text import clean_paragraphs
+from micro_projects.web.access import permit
+
+
+def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime) -> Report:
+    """Report a contribution and return the report. The first report opens a review; later ones join it.
+
+    Raises `Refused` for one's own contribution, a repeated or rate-limited report, or text that is already hidden
+    or has been reviewed in this edition.
+    """
+    content = review_queries.get_contribution_text(words.kind, words.said_id)
+    permit(by, "conduct.report", content.place_id, content.path)
+    require(ground in rules.GROUNDS, rules.NO_GROUND)
+    text = _validate_reason(text)
+    require(by.id != content.author_id, rules.OWN_WORDS)
+    limit = cycle_queries.ruleset_of(content.place_id).said_per_hour
+    allowed_at = rules.next_allowed_time(review_queries.newest_reports(by.id, limit), limit, now)
+    require(allowed_at is None, rules.TOO_MANY_REPORTS, most=limit, opens=allowed_at)
+    review = review_queries.find_latest_review(words.kind, words.said_id)
+    if review is not None:
+        was_edited = review.state != "open" and review.edition < content.edition
+        require(review_queries.my_report(review.id, by.id) is None or was_edited, rules.REPORTED)
+        require(review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
+        require(review.state == "open" or review.edition < content.edition, rules.DECIDED)
+    if review is None or review.state != "open":
+        review = _open_review(words, content, by, now)
+    row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
+    db.session.add(row)
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "conduct.report", _to_subject(review), now, ground=ground)
+    _escalate_if_all_recused(review, content, now)
+    return row
+
+
+def recheck_edited_contribution(kind: str, said_id: int, now: datetime) -> None:
+    """Recheck an edited contribution's open review, escalating it if the new text concerns the role due to decide."""
+    review = review_queries.find_latest_review(kind, said_id)
+    if review is not None and review.state == "open":
+        _escalate_if_all_recused(review, review_queries.get_contribution_text(kind, said_id), now)
+
+
+def _escalate_if_all_recused(
+    review: ModerationReview, content: rules.ContributionText, now: datetime
+) -> None:
+    """Escalate a moderation review to the next role if every holder of the current one is recused."""
+    deciders = _load_deciders(review, content, now)
+    if review.office != rules.CHAIN[-1] and not deciders.holders[review.office] - deciders.apart:
+        _escalate_review(review, deciders, notifications.REPORTED, now)
+
+
+def _escalate_review(
+    review: ModerationReview, deciders: review_queries.Deciders, msgid: str, now: datetime
+) -> None:
+    """Assign a moderation review to the next eligible role, restart its deadline and send that role the
+    notification `msgid`.
+    """
+    review.office = deciders.office(review.office)
+    review.due_at = due_after(now, cycle_queries.ruleset_of(review.place_id).report_days)
+    db.session.flush()
+    notifications.to_office(review, deciders, msgid, now)
+
+
+def _open_review(
+    contribution: Contribution, content: rules.ContributionText, by: Actor, now: datetime
+) -> ModerationReview:
+    """Create and return a moderation review of a contribution, and notify the role that must decide it."""
+    deciders = review_queries.deciders(content.path, content, (by.id,), now)
+    review = ModerationReview(
+        token=secrets.token_hex(8),  # letters and digits only: it appears in public log entries
+        kind=contribution.kind,
+        said_id=contribution.said_id,
+        edition=content.edition,
+        author_id=content.author_id,
+        place_id=content.place_id,
+        path=content.path,
+        opened_at=now,
+        office=deciders.office(),
+        due_at=due_after(now, cycle_queries.ruleset_of(content.place_id).report_days),
+        state=MACHINE.start,
+        state_since=now,
+    )
+    db.session.add(review)
+    db.session.flush()
+    notifications.to_office(review, deciders, notifications.REPORTED, now)
+    return review
+
+
+def decide(by: Actor, review: ModerationReview, hide: bool, ground: str, reason: str, now: datetime) -> None:
+    """Decide an open review: hide the contribution or keep it, and notify the reporters.
+
+    Hiding requires a ground, starts the appeal period, notifies the author and is published in the log.
+    """
+    permit(by, "conduct.decide", review.place_id, review.path)
+    require(review.state == "open", WRONG_STATE)
+    reason = _validate_reason(reason)
+    require(not hide or ground in rules.GROUNDS, rules.NO_GROUND)
+    office = _require_deciding_role(by, review, now)
+    outcome, ground = ("hide", ground) if hide else ("keep", "")
+    _store_decision(review, False, by, office, outcome, ground, reason, now)
+    audit_trail.apply_transition(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
+    notifications.notify(
+        review_queries.reporters(review.id), notifications.HID if hide else notifications.KEPT, review, now
+    )
+    if hide:
+        review.office = office
+        review.due_at = due_after(now, cycle_queries.ruleset_of(review.place_id).appeal_days)
+        db.session.flush()
+        notifications.to_author(review, now)
+        log_entries.hidden(review, ground, reason, office, now)
+        _notify_of_quotations(review, ground, now)
+
+
+def _notify_of_quotations(review: ModerationReview, ground: str, now: datetime) -> None:
+    """Notify officers if the hidden text is still quoted in the public log, so that they can request redaction."""
+    content = review_queries.get_contribution_text(review.kind, review.said_id)
+    if review_queries.still_disclosed(review, ground, content.text):
+        holders = _load_deciders(review, content, now).holders
+        notifications.notify(holders["officer"] or holders["district"], notifications.QUOTED, review, now)
+
+
+def appeal(by: Actor, review: ModerationReview, text: str, now: datetime) -> None:
+    """File the author's one appeal against hiding and assign it to a later role than the one that decided.
+
+    Raises `Refused` if `by` is not the author or the appeal period is over.
+    """
+    permit(by, "conduct.appeal", review.place_id, review.path)
+    require(by.person_id == review.author_id, rules.NOT_AUTHOR)
+    require(review.state == "hidden", WRONG_STATE)
+    if now >= review.due_at:
+        since, days = review.state_since, cycle_queries.ruleset_of(review.place_id).appeal_days
+        outage_deadlines.require_none_owed(since, due_after(since, days), now)
+    require(now < review.due_at, rules.APPEAL_OVER)
+    db.session.add(ModerationAppeal(review_id=review.id, by_id=by.id, text=_validate_reason(text), at=now))
+    db.session.flush()
+    content = review_queries.get_contribution_text(review.kind, review.said_id)
+    deciders = _load_deciders(review, content, now)
+    audit_trail.apply_transition(review, MACHINE, "appeal", by=by, at=now)
+    review.office = deciders.office(review_queries.decisions(review.id)[False].office)
+    review.due_at = due_after(now, cycle_queries.ruleset_of(review.place_id).report_days)
+    db.session.flush()
+    notifications.to_office(review, deciders, notifications.APPEALED, now)
+    notifications.notify([review.author_id], notifications.APPEAL_RECEIVED, review, now)
+
+
+def decide_appeal(by: Actor, review: ModerationReview, uphold: bool, reason: str, now: datetime) -> None:
+    """Restore the contribution if `uphold`, otherwise leave it hidden; notify the author and publish the outcome."""
+    permit(by, "conduct.decide_appeal", review.place_id, review.path)
+    require(review.state == "appealed", WRONG_STATE)
+    reason = _validate_reason(reason)
+    office = _require_deciding_role(by, review, now)
+    _store_decision(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
+    audit_trail.apply_transition(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
+    if uphold and review.kind == "question":  # it could not be answered while hidden
+        review.due_at = due_after(now, cycle_queries.ruleset_of(review.place_id).answer_days)
+    notifications.notify(
+        [review.author_id], notifications.RESTORED if uphold else notifications.CONFIRMED, review, now
+    )
+    log_entries.appeal_decided(review, uphold, reason, office, now)
+
+
+def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime) -> str:
+    """Return a hidden contribution's text, recording the viewing in the audit trail and the public count.
+
+    Raises `Refused` (403) unless `may_read` allows it.
+    """
+    permit(by, "conduct.read_hidden", review.place_id, review.path)
+    require(review.state in rules.HIDING, WRONG_STATE)
+    reason = _validate_reason(reason)
+    require(may_read(by, review, now), rules.NOT_YOURS)
+    db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
+    audit_trail.write_audit_entry(by, "conduct.read_hidden", _to_subject(review), now)
+    return review_queries.with_earlier_texts(
+        review, review_queries.get_contribution_text(review.kind, review.said_id)
+    ).text
+
+
+def close(by: Actor, review: ModerationReview, now: datetime) -> None:
+    """Confirm the hiding once the appeal period has expired; run by the scheduler.
+
+    If downtime or a holiday change cost the author days, extend the deadline and notify them instead.
+    """
+    permit(by, "conduct.close", review.place_id, review.path)
+    require(review.state == "hidden", WRONG_STATE)
+    since = review.state_since
+    until = due_after(since, cycle_queries.ruleset_of(review.place_id).appeal_days)
+    if extended_until := outage_deadlines.later_appeal(since, until, now):
+        review.due_at = extended_until
+        audit_trail.write_audit_entry(
+            by, "conduct.extend", _to_subject(review), now, until=extended_until.isoformat()
+        )
+        msgid = notifications.LONGER if extended_until > until else notifications.LONGER_BY_HOLIDAYS
+        notifications.notify([review.author_id], msgid, review, now)
+        return
+    audit_trail.apply_transition(review, MACHINE, "close", by=by, at=now)
+
+
+def note_overdue(by: Actor, review: ModerationReview, now: datetime) -> None:
+    """Publish that a review missed its deadline and escalate it to the next role, if any; run by the scheduler."""
+    permit(by, "conduct.note_overdue", review.place_id, review.path)
+    require(review.state in ("open", "appealed") and review.due_at <= now, rules.NOT_OVERDUE)
+    office, until = review.office, review.due_at
+    audit_trail.write_audit_entry(
+        by, "conduct.overdue", _to_subject(review), now, office=office, until=until.isoformat()
+    )
+    if office != rules.CHAIN[-1]:
+        deciders = _load_deciders(
+            review, review_queries.get_contribution_text(review.kind, review.said_id), now
+        )
+        _escalate_review(review, deciders, notifications.OVERDUE, now)
+    log_entries.overdue(review, office, until, now)
+
+
+def may_decide(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    """Return whether `by` holds the role assigned to the review and is not recused from it."""
+    if not by.holds(frozenset({review.office}), review.path):
+        return False
+    return (
+        by.id
+        not in _load_deciders(
+            review, review_queries.get_contribution_text(review.kind, review.said_id), now
+        ).apart
+    )
+
+
+def _require_deciding_role(by: Actor, review: ModerationReview, now: datetime) -> str:
+    """Return the role responsible for the review; raises `Refused` if `by` may not decide it."""
+    require(may_decide(by, review, now), rules.NOT_YOURS)
+    return review.office
+
+
+def _load_deciders(
+    review: ModerationReview, content: rules.ContributionText, now: datetime
+) -> review_queries.Deciders:
+    """Return who may decide the review, excluding its reporters and anyone who has already decided it."""
+    earlier_deciders = [row.by_id for row in review_queries.decisions(review.id).values()]
+    content = review_queries.with_earlier_texts(review, content)
+    return review_queries.deciders(
+        review.path, content, (*review_queries.reporters(review.id), *earlier_deciders), now
+    )
+
+
+def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit."""
+    if by.holds(frozenset({"auditor"}), review.path):
+        return bool(hookspecs.check_audit_covers_place(by, review.path, now))
+    decider_ids = {row.by_id for row in review_queries.decisions(review.id).values()}
+    return by.id in decider_ids or (review.state == "appealed" and may_decide(by, review, now))
+
+
+def _store_decision(
+    review: ModerationReview,
+    on_appeal: bool,
+    by: Actor,
+    office: str,
+    outcome: str,
+    ground: str,
+    reason: str,
+    now: datetime,
+) -> None:
+    """Store a moderation decision, either the first one or the one on appeal."""
+    db.session.add(
+        ModerationDecision(
+            review_id=review.id,
+            on_appeal=on_appeal,
+            office=office,
+            by_id=by.id,
+            outcome=outcome,
+            ground=ground,
+            reason=reason,
+            at=now,
+        )
+    )
+    db.session.flush()
+
+
+def _validate_reason(text: str) -> str:
+    """Return the cleaned text of a reason; raises `Refused` if it is empty or too long."""
+    text = clean_paragraphs(text)
+    require(text, rules.NO_REASON)
+    require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
+    return text
+
+
+def _to_subject(review: ModerationReview) -> Subject:
+    """Return the reference that identifies the review in the audit trail."""
+    return Subject(MACHINE.kind, review.id)

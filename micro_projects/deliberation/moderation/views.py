@@ -1,0 +1,305 @@
+"""Pages for reporting a contribution, reviewing it, and the public moderation statistics."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from flask import jsonify, make_response, render_template, url_for
+
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.deliberation.moderation import public_queries, review_actions, review_queries, rules
+from micro_projects.deliberation.moderation.blueprint import bp
+from micro_projects.deliberation.moderation.forms import (
+    AppealForm,
+    DecideAppealForm,
+    DecideForm,
+    ReadForm,
+    ReportForm,
+)
+from micro_projects.deliberation.moderation.models import ModerationDecision, ModerationReview
+from micro_projects.deliberation.moderation.queries import hidden_of
+from micro_projects.disclosure.extensions import outage_deadlines
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require
+from micro_projects.web import paging
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import TransactionFactory, handle_form
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.preview import publish
+from micro_projects.web.transactions import begin_write
+
+# Reporting
+
+
+@bp.get("/words/<token>/report")
+@allow("conduct.report")
+def report(token: str) -> Any:
+    """Show a contribution with the form for reporting it."""
+    return _render_report_page(token, ReportForm())
+
+
+@bp.post("/words/<token>/report")
+@allow("conduct.report")
+def report_post(token: str) -> Any:
+    """Submit a report of a contribution."""
+    form = ReportForm()
+
+    def submit_report(at: datetime) -> None:
+        """Submit the signed-in user's report of the contribution."""
+        contribution = review_queries.get_contribution(token)[0]
+        review_actions.report(get_actor(), contribution, form.ground.data or "", form.text.data or "", at)
+
+    return handle_form(
+        form,
+        submit_report,
+        lambda refused: _render_report_page(token, form, format_refusal_lines(refused)),
+        url_for("conduct.report", token=token),
+        within=begin_write,
+    )
+
+
+def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
+    """Render the form for reporting a contribution, with the user's earlier report if there is one."""
+    contribution, content = review_queries.get_contribution(token)
+    review = review_queries.find_latest_review(contribution.kind, contribution.said_id)
+    own_report = review_queries.my_report(review.id, get_actor().id) if review is not None else None
+    hidden = review is not None and review.state in rules.HIDING
+    return render_template(
+        "deliberation/report.html",
+        said=content,
+        own=content.author_id == get_actor().id,
+        review=review,
+        mine=own_report
+        if review is not None and (review.state == "open" or review.edition == content.edition)
+        else None,
+        hidden=hidden,
+        decided=review is not None and review.state != "open" and review.edition == content.edition,
+        form=form,
+        what=rules.KINDS[contribution.kind],
+        extra=list(extra),
+    )
+
+
+# Reviews
+
+
+@bp.get("/words/reviews/<token>")
+@allow("conduct.read")
+def review(token: str) -> Any:
+    """Show a review's decisions and reasons; deciders also see the reports and the decision form."""
+    return _render_review_page(review_queries.review(token))
+
+
+def _render_review_page(
+    review: ModerationReview, extra: Any = (), words: str | None = None, **forms: Any
+) -> str:
+    """Render a moderation review, showing only what the viewer may see; raises `Refused` if they may not see it."""
+    actor, at = get_actor_or_none(), now()
+    decisions = review_queries.decisions(review.id)
+    was_hidden = False in decisions and decisions[False].outcome == "hide"
+    is_staff = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
+    own_report = review_queries.my_report(review.id, actor.person_id) if actor and not is_staff else None
+    is_author = actor is not None and actor.person_id == review.author_id
+    require(
+        was_hidden or is_staff or own_report is not None or (is_author and review.state != "open"),
+        rules.NO_REVIEW,
+    )
+    deciding = (
+        is_staff
+        and review.state in ("open", "appealed")
+        and review_actions.may_decide(_assert_signed_in(actor), review, at)
+    )
+    handles = deciding or (is_staff and _has_decided(actor, decisions))
+    content = review_queries.get_contribution_text(review.kind, review.said_id)
+    record_version(content.edition)
+    may_read_hidden = review.state in rules.HIDING and may(
+        actor, "conduct.read_hidden", review.place_id, review.path
+    )
+    may_redact = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
+    # A kept contribution can be edited and then hidden by a later review.
+    hiding = review.state in rules.HIDING or (is_staff and bool(hidden_of({review.kind: [review.said_id]})))
+    sees_content = words is not None or (is_author if hiding else is_staff)
+    photo = review_queries.photo(review.kind, review.said_id) if sees_content else None
+    can_appeal = is_author and review.state == "hidden"
+    days_owed = (
+        review.state == "hidden"
+        and at >= review.due_at
+        and outage_deadlines.is_owed(
+            review.state_since, cycle_queries.ruleset_of(review.place_id).appeal_days, at
+        )
+    )
+    return render_template(
+        "deliberation/review.html",
+        photo=photo,
+        within_page=file_queries.to_data_url(photo)
+        if photo and words is not None and not photo.is_withheld
+        else "",
+        review=review,
+        said=content,
+        earlier=review_queries.list_earlier_texts(review, content) if is_author or is_staff else [],
+        quoted=review_queries.still_disclosed(review, decisions[False].ground, content.text)
+        if may_redact
+        else [],
+        first=decisions.get(False),
+        second=decisions.get(True),
+        appeal=review_queries.appeal(review.id),
+        # Only those handling the review see the reports, which could identify a reporter.
+        reports=review_queries.reports(review.id) if handles else [],
+        handles=handles,
+        works=is_staff,
+        deciding=deciding,
+        author=is_author,
+        may_appeal=can_appeal and (at < review.due_at or days_owed),
+        days_owed=days_owed,
+        may_read=may_read_hidden and review_actions.may_read(_assert_signed_in(actor), review, at),
+        hiding=hiding,
+        words=words,
+        late=review.due_at <= at,
+        rules=rules,
+        forms={
+            "decide": DecideForm(formdata=None),
+            "appeal": AppealForm(formdata=None),
+            "decide_appeal": DecideAppealForm(formdata=None),
+            "read": ReadForm(formdata=None),
+        }
+        | forms,
+        extra=list(extra),
+        told=next(iter(forms), ""),
+    )
+
+
+def _has_decided(actor: Actor | None, decisions: dict[bool, ModerationDecision]) -> bool:
+    """Return whether `actor` made any of these moderation decisions."""
+    return actor is not None and any(row.by_id == actor.person_id for row in decisions.values())
+
+
+def _assert_signed_in(actor: Actor | None) -> Actor:
+    """Return `actor`, asserting that someone is signed in."""
+    assert actor is not None, "only somebody who is signed in holds an office"
+    return actor
+
+
+def _handle_review_form(
+    token: str,
+    name: str,
+    form: Any,
+    action: Callable[[ModerationReview, datetime], object],
+    within: TransactionFactory,
+) -> Any:
+    """Handle a form on the moderation review page: run `action` in the `within` transaction and redirect, or redisplay
+    form `name` with errors.
+    """
+    row = review_queries.review(token)
+    return handle_form(
+        form,
+        partial(action, row),
+        lambda refused: _render_review_page(
+            review_queries.review(token), format_refusal_lines(refused), **{name: form}
+        ),
+        url_for("conduct.review", token=token),
+        within=within,
+    )
+
+
+@bp.post("/words/reviews/<token>/decide")
+@allow("conduct.decide")
+def decide(token: str) -> Any:
+    """Submit the decision to hide or keep a reported contribution."""
+    form = DecideForm()
+
+    def record_decision(row: ModerationReview, at: datetime) -> None:
+        """Hide or keep the contribution, unless it was edited after the page was loaded."""
+        require_unchanged(review_queries.get_contribution_text(row.kind, row.said_id).edition)
+        hide = form.outcome.data == "hide"
+        review_actions.decide(get_actor(), row, hide, form.ground.data or "", form.reason.data or "", at)
+
+    return _handle_review_form(token, "decide", form, record_decision, publish)
+
+
+@bp.post("/words/reviews/<token>/appeal")
+@allow("conduct.appeal")
+def appeal(token: str) -> Any:
+    """Submit the author's appeal against hiding."""
+    form = AppealForm()
+    return _handle_review_form(
+        token,
+        "appeal",
+        form,
+        lambda row, at: review_actions.appeal(get_actor(), row, form.text.data or "", at),
+        begin_write,
+    )
+
+
+@bp.post("/words/reviews/<token>/decide-appeal")
+@allow("conduct.decide_appeal")
+def decide_appeal(token: str) -> Any:
+    """Submit the decision on an appeal: restore the contribution or leave it hidden."""
+    form = DecideAppealForm()
+
+    def record_appeal_decision(row: ModerationReview, at: datetime) -> None:
+        """Record the submitted decision on an appeal against hiding a post."""
+        review_actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
+
+    return _handle_review_form(token, "decide_appeal", form, record_appeal_decision, publish)
+
+
+@bp.post("/words/reviews/<token>/words")
+@allow("conduct.read_hidden")
+def read_hidden(token: str) -> Any:
+    """Show hidden text to an authorised reader, recording the viewing in the audit trail and the public count."""
+    form, row = ReadForm(), review_queries.review(token)
+    return handle_form(
+        form,
+        lambda at: review_actions.read_hidden(get_actor(), row, form.reason.data or "", at),
+        lambda refused: _render_review_page(
+            review_queries.review(token), format_refusal_lines(refused), read=form
+        ),
+        lambda hidden_text: make_response(
+            _render_review_page(review_queries.review(token), words=hidden_text)
+        ),
+        within=begin_write,
+    )
+
+
+# Public statistics
+
+
+@bp.get("/c/<place>/words")
+@allow("conduct.read")
+def public(place: str) -> Any:
+    """Show a community's moderation statistics and the paginated list of hiding decisions."""
+    community, at = place_queries.community(place), now()
+    by_month = public_queries.months(community.id)
+    rows = public_queries.list_hidden_posts(community.id, paging.after_id(), paging.SIZE + 1)
+    return render_template(
+        "deliberation/public.html",
+        place=community,
+        months=by_month,
+        total=public_queries.total(by_month),
+        waiting=public_queries.waiting(community.id, at),
+        page=paging.page(rows, lambda row: row.review.id),
+        rules=rules,
+    )
+
+
+@bp.get("/c/<place>/words.json")
+@allow("conduct.read")
+def public_json(place: str) -> Any:
+    """Return a community's moderation statistics as JSON."""
+    community, at = place_queries.community(place), now()
+    statistics = public_queries.as_json(
+        public_queries.months(community.id), public_queries.waiting(community.id, at)
+    )
+    return jsonify({"place": community.code, "as_of": _format_instant(at), **statistics})
+
+
+def _format_instant(at: datetime) -> str:
+    """Format a time as ISO 8601, to the second."""
+    return at.isoformat(timespec="seconds")

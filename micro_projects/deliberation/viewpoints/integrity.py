@@ -1,0 +1,103 @@
+"""Integrity checks on surveys and arguments, run by the `doctor` command."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache
+
+from sqlalchemy import func, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
+from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
+from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentRank
+from micro_projects.deliberation.viewpoints.groups import queries as group_queries
+from micro_projects.deliberation.viewpoints.groups import results
+from micro_projects.deliberation.viewpoints.models import (
+    AnonymisedStance,
+    Conversation,
+    OpinionResult,
+    Participant,
+    Stance,
+    Statement,
+)
+from micro_projects.deliberation.viewpoints.queries import BEING_CUT
+from micro_projects.extensions import db
+from micro_projects.kernel.check_result import Finding
+
+CHECK = "opinions"
+
+
+def counters() -> Iterator[Finding]:
+    """Yield a finding for each statement whose counters differ from its stored answers, in open and closed surveys."""
+    for table, state in ((Stance, "open"), (AnonymisedStance, "closed")):
+        answers = select(table.statement_id, table.value, func.count())
+        answer_counts = {
+            row[:2]: row[2] for row in db.session.execute(answers.group_by(table.statement_id, table.value))
+        }
+        query = (
+            select(SubjectRow.code, Statement)
+            .join(Conversation, Conversation.id == Statement.conversation_id)
+            .join(SubjectRow, SubjectRow.id == Conversation.id)
+            .where(Conversation.state == state, ~BEING_CUT)
+        )
+        for code, statement in db.session.execute(query):
+            expected = tuple(answer_counts.get((statement.id, value), 0) for value in (1, -1, 0))
+            if (statement.agree, statement.disagree, statement.passed) != expected:
+                yield Finding(CHECK, f"statement {statement.number} of {code} does not count its answers")
+
+
+def links() -> Iterator[Finding]:
+    """Yield a finding for each closed survey still linked to roll entries, or open one with a wrong participant
+    count.
+    """
+    for table in (Stance, Participant):
+        query = (
+            select(SubjectRow.code)
+            .join(Conversation, Conversation.id == SubjectRow.id)
+            .join(table, table.conversation_id == Conversation.id)
+            .where(Conversation.state == "closed", ~BEING_CUT)
+        )
+        for code in db.session.scalars(query.distinct()):
+            yield Finding(CHECK, f"{code} is closed and still knows who answered")
+    count = select(func.count()).where(Participant.conversation_id == Conversation.id)
+    open_ = select(SubjectRow.code).join(Conversation, Conversation.id == SubjectRow.id)
+    open_ = open_.where(Conversation.state == "open")
+    wrong = open_.where(Conversation.participants != count.correlate(Conversation).scalar_subquery())
+    for code in db.session.scalars(wrong):
+        yield Finding(CHECK, f"{code} does not count who takes part")
+
+
+def results_again() -> Iterator[Finding]:
+    """Recompute each closed survey's opinion groups and yield a finding if they differ from the stored result.
+
+    The comparison is skipped if a statement has since been hidden or restored.
+    """
+    query = (
+        select(OpinionResult, SubjectRow.code, Conversation.answers)
+        .join(Conversation, Conversation.id == OpinionResult.conversation_id)
+        .join(SubjectRow, SubjectRow.id == Conversation.id)
+        .where(Conversation.state == "closed", ~BEING_CUT)
+    )
+    for row, code, version in db.session.execute(query).all():
+        answers, stored = group_queries.load_closed_answers(row.conversation_id), results.read(row.content)
+        if row.version != version:
+            yield Finding(CHECK, f"the result of {code} is not of its last answers")
+        elif tuple(answers.numbers) == stored.numbers:
+            recomputed, _ = results.compute_result(answers.matrix, answers.numbers)
+            if results.serialise(recomputed) != row.content:
+                yield Finding(CHECK, f"the groups of {code} do not come out again")
+
+
+def ranks() -> Iterator[Finding]:
+    """Yield a finding for each argument whose rank row is missing or has wrong rating totals."""
+    query = select(Argument, ArgumentRank.agree, ArgumentRank.disagree)
+    query = query.outerjoin(ArgumentRank, ArgumentRank.argument_id == Argument.id)
+    totals = cache(argument_queries.totals)
+    for argument, agree, disagree in db.session.execute(query).all():
+        total = totals(argument.proposal_id).get(argument.id, Marks())
+        if (agree, disagree) != (total.right, total.wrong):
+            yield Finding(CHECK, f"argument {argument.id} does not count its marks")
+
+
+CHECKS = (counters, links, results_again, ranks)

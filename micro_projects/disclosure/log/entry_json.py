@@ -1,0 +1,139 @@
+"""The JSON form of a log entry, shared by pages, batches and evidence bundles (docs/reference/log-format.md).
+
+It can be verified offline: the entry hashes to its leaf, the manifest to the entry's content hash, and each salted
+part to its manifest line. It changes only through redaction.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from sqlalchemy import ColumnElement, String, and_, cast, select
+
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.extensions import db
+from micro_projects.kernel import canonical
+
+BATCH = 256
+"""Entries per batch, equal to the size of an entries tile."""
+TEXTS = frozenset({"text/plain", "application/json"})
+"""Media types that are inlined in the JSON. Other parts are separate files."""
+Parts = Mapping[str, ContentPart]
+
+
+def serialise_entry(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
+    """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`."""
+    parts_json: dict[str, Any] = {}
+    for line in manifest(entry):
+        part = parts.get(line["name"])
+        is_readable = part is not None and part.body is not None and part.salt is not None
+        parts_json[line["name"]] = (
+            _serialise_part(part, line, folder) if part is not None and is_readable else None
+        )
+    value = {
+        "log": log,
+        "index": entry.index,
+        "entry": entry.entry.decode(),
+        "manifest": entry.manifest.decode(),
+        "parts": parts_json,
+    }
+    return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
+
+
+def _serialise_part(part: ContentPart, manifest_line: Mapping[str, Any], folder: str) -> dict[str, Any]:
+    """Return the JSON form of a log entry's content part: media type and size from its manifest `manifest_line`,
+    salt, and its text or its file path under `folder`.
+    """
+    assert part.salt is not None and part.body is not None
+    fields = {"media": manifest_line["media"], "size": manifest_line["size"], "salt": part.salt.hex()}
+    if is_text(part):
+        return fields | {"text": part.body.decode()}
+    return fields | {"file": f"{folder}/{part.name}"}
+
+
+def is_text(part: ContentPart) -> bool:
+    """Return whether a log entry's content part is plain text or JSON, and so is inlined in the entry's JSON form."""
+    return part.media in TEXTS
+
+
+def manifest(entry: LogEntry) -> list[dict[str, Any]]:
+    """Return the parts listed in an entry's manifest (name, media type, size, salted hash), sorted by name."""
+    loaded: Any = canonical.load(entry.manifest)
+    parts: list[dict[str, Any]] = loaded["parts"]
+    return parts
+
+
+def compute_etag(form: bytes) -> str:
+    """Return the ETag for a response body."""
+    return hashlib.sha256(form).hexdigest()[:32]
+
+
+def batch_size(log: Log, number: int) -> int:
+    """Return how many entries the log currently has in download batch `number`, counting from 0; a full batch has
+    256.
+    """
+    return max(0, min(BATCH, log.size - number * BATCH))
+
+
+def batch_tag(log: Log, number: int) -> str:
+    """Return the ETag of a download batch of log entries, computed from its size and redactions without building
+    it.
+    """
+    low = number * BATCH
+    query = (
+        select(ContentPart.index, ContentPart.name)
+        .where(
+            ContentPart.log_id == log.id,
+            ContentPart.index.between(low, low + BATCH - 1),
+            ContentPart.body.is_(None),
+        )
+        .order_by(ContentPart.index, ContentPart.name)
+    )
+    withheld = [f"{index}/{name}" for index, name in db.session.execute(query)]
+    fingerprint = "\n".join([log.code, str(low), str(batch_size(log, number)), *withheld])
+    return hashlib.sha256(fingerprint.encode()).hexdigest()[:32]
+
+
+def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
+    """Yield the first `size` log entries of download batch `number` (256 each) as JSON lines, streaming from two
+    queries.
+    """
+    low = number * BATCH
+    for entry, parts in read(log_id, LogEntry.index.between(low, low + size - 1)):
+        yield serialise_entry(code, entry, parts) + b"\n"
+
+
+def read(
+    log_id: int, which: ColumnElement[bool], *, as_text: bool = False
+) -> Iterator[tuple[LogEntry, Parts]]:
+    """Yield the log entries matching `which` with their parts, in index order, streaming from two queries.
+
+    `as_text` sorts indexes like file names: 1, 10, 2.
+    """
+    order = cast(LogEntry.index, String) if as_text else LogEntry.index
+    entries = db.session.scalars(
+        select(LogEntry)
+        .where(LogEntry.log_id == log_id, which)
+        .order_by(order)
+        .execution_options(yield_per=64)
+    )
+    of_entry = and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+    part_rows = iter(
+        db.session.scalars(
+            select(ContentPart)
+            .join(LogEntry, of_entry)
+            .where(LogEntry.log_id == log_id, which)
+            .order_by(order, ContentPart.name)
+            .execution_options(yield_per=64)
+        )
+    )
+    next_part = next(part_rows, None)
+    for entry in entries:
+        parts: dict[str, ContentPart] = {}
+        while next_part is not None and next_part.index == entry.index:
+            parts[next_part.name] = next_part
+            next_part = next(part_rows, None)
+        yield entry, parts

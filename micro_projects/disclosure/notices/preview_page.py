@@ -1,0 +1,102 @@
+"""The confirmation page that previews what an action would publish (see `web.preview`)."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, request
+
+from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.facts.layout import FactBlock, Table
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.notices.display import RulesetDisplay
+from micro_projects.web import preview
+from micro_projects.web.pending_disclosure import DRAWN, WouldPublish
+
+MOST_PICTURE = 2 * 1024 * 1024
+"""The largest image shown inline, in bytes. Larger ones are only listed by name."""
+
+
+@dataclass(frozen=True, slots=True)
+class AttachmentPreview:
+    """An attachment prepared for the preview, with its text or image data URL."""
+
+    name: str
+    media: str
+    text: str = ""
+    picture: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class EntryPreview:
+    """One prospective log entry, formatted for the preview page."""
+
+    name: str
+    text: str
+    """The binding Chinese text."""
+    ends_at: datetime | None
+    """The end of the notice period that the entry starts, or None."""
+    glance: Table | None
+    block: FactBlock
+    pack: RulesetDisplay | None
+    papers: Sequence[AttachmentPreview]
+    drawn: bool
+    """Whether the entry is a random draw, whose result cannot be previewed."""
+    provisional: bool = False
+    """Whether its period depends on a year whose holidays are not in the calendar yet."""
+
+
+def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[str, str]]) -> str:
+    """Render the preview of the entries in `would`, with confirm and back buttons that resubmit `fields`."""
+    return render_template(
+        "disclosure/preview.html",
+        would=build_previews(would),
+        changed=changed,
+        fields=fields,
+        back_name=preview.BACK,
+        action=request.full_path.rstrip("?"),
+    )
+
+
+def build_previews(would: Sequence[WouldPublish]) -> list[EntryPreview]:
+    """Format prospective log entries for display on a preview page."""
+    return [_build_entry_preview(publication) for publication in would]
+
+
+def _build_entry_preview(publication: WouldPublish) -> EntryPreview:
+    """Format one prospective log entry for the preview page, omitting the facts of a random draw."""
+    prefix, _dot, rest = publication.kind.partition(".")
+    is_draw = publication.kind.startswith(DRAWN)
+    facts: dict[str, Any] = {} if is_draw else dict(publication.facts)
+    period = facts.get("period") if prefix == "notice" and rest in KINDS else None
+    ends = period.get("ends_at") if isinstance(period, dict) else None
+    return EntryPreview(
+        display.kind_name(publication.kind),
+        publication.sentence.chinese(),
+        datetime.fromisoformat(ends) if ends else None,
+        fact_layout.overview(facts),
+        display.content(publication.kind, facts),
+        display.format_ruleset(facts),
+        [
+            _build_attachment_preview(name, media, body)
+            for name, (media, body) in sorted(publication.attachments.items())
+        ],
+        is_draw,
+        isinstance(period, dict) and bool(period.get("provisional")),
+    )
+
+
+def _build_attachment_preview(name: str, media: str, body: bytes) -> AttachmentPreview:
+    """Prepare an attachment for preview: text inline, a small image as a data URL, anything else by name."""
+    if media == "text/plain":
+        return AttachmentPreview(name, media, text=body.decode())
+    if media.startswith("image/") and len(body) <= MOST_PICTURE:
+        return AttachmentPreview(
+            name, media, picture=f"data:{media};base64,{base64.b64encode(body).decode()}"
+        )
+    return AttachmentPreview(name, media)

@@ -1,0 +1,175 @@
+"""The components of a project's history: stages, invitations, awards, contracts, payments and variations."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import date, timedelta
+from typing import Any
+
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+
+STAGES = {
+    "money.commit": "funded",
+    "project.invite": "procuring",
+    "money.contract": "contracted",
+    "project.start": "executing",
+    "project.suspend": "suspended",
+    "project.resume": "executing",
+    "money.replace": "procuring",
+    "project.acceptance_requested": "acceptance",
+    "project.rectify": "rectifying",
+    "project.rectified": "acceptance",
+    "notice.E3": "accepted",
+    "project.account_drafted": "settling",
+    "notice.E4": "settled",
+    "money.terminate": "terminated",
+    "project.terminated": "terminated",
+}
+"""The project stage that each entry kind leads to."""
+READ_LATER = ("project.rectified", "project.account_drafted")
+"""Entry kinds that the earliest releases ignored."""
+
+
+def voids_acceptance(told: Disclosure) -> bool:
+    """Return whether a log entry records that an upheld objection voided a project's acceptance, sending it back to
+    inspection or rectification.
+    """
+    return told.kind == "project.moved" and told.facts.get("became") in ("acceptance", "rectifying")
+
+
+@dataclass(slots=True)
+class Invitation:
+    """An invitation to quote, with the entry that opened its quotations."""
+
+    number: int
+    seen: Disclosure
+    opened: Disclosure | None = None
+
+    @property
+    def quotations(self) -> list[dict[str, Any]]:
+        """Return the quotations received, or an empty list if they have not been opened."""
+        return list(self.opened.facts.get("quotations", ())) if self.opened else []
+
+
+@dataclass(slots=True)
+class Contribution:
+    """The money that partners or residents contributed under one agreement."""
+
+    number: int
+    name: str
+    """The contributor's chosen public name; empty if redacted."""
+    fen: int = 0
+
+
+@dataclass(slots=True)
+class Award:
+    """A contract award published in an E1 notice."""
+
+    number: int
+    seen: Disclosure
+    fen: int
+    firm: dict[str, str]
+    cancelled: Disclosure | None = None
+    invitation: int = field(default=0, kw_only=True)
+    """The number of the invitation that the winning quotation answered."""
+    corrected: bool = field(default=False, kw_only=True)
+
+
+@dataclass(slots=True)
+class Milestone:
+    """A contract milestone and its progress."""
+
+    number: int
+    plan: dict[str, Any]
+    verified: Disclosure | None = None
+    returned: int = 0
+    moved: int = field(default=0, kw_only=True)
+    """The number of days by which the due date is known to have moved."""
+    dropped: bool = field(default=False, kw_only=True)
+    """Whether its contract ended before it was verified."""
+
+    @property
+    def due_on(self) -> date:
+        """Return the milestone's due date, including postponements."""
+        return date.fromisoformat(self.plan["due_on"]) + timedelta(days=self.moved)
+
+
+@dataclass(slots=True)
+class Change:
+    """A change to a running contract: a variation (`V1`) or an extension after a suspension (`S1`)."""
+
+    id: str
+    seen: Disclosure
+    why: str
+    fen: int = 0
+    days: int = 0
+    scope: bool = False
+
+
+@dataclass(slots=True)
+class Contract:
+    """A signed contract with its milestones and changes."""
+
+    number: int
+    seen: Disclosure
+    award: int
+    firm: dict[str, str]
+    signed_fen: int
+    milestones: list[Milestone]
+    changes: list[Change] = field(default_factory=list)
+    ended: Disclosure | None = None
+
+    @property
+    def fen(self) -> int:
+        """Return the contract's value including changes, in fen."""
+        return self.signed_fen + sum(change.fen for change in self.changes)
+
+    @property
+    def days(self) -> int:
+        """Return the days added to the contract by variations and suspensions."""
+        return sum(change.days for change in self.changes)
+
+    @property
+    def ends_on(self) -> date:
+        """Return the contract's last day, including extensions."""
+        return self.last_day(self.days)
+
+    def last_day(self, more: int) -> date:
+        """Return the contract's original last day plus `more` days."""
+        return date.fromisoformat(self.seen.facts["ends_on"]) + timedelta(days=more)
+
+
+@dataclass(slots=True)
+class Payment:
+    """A payment to a contractor. `withheld` is the amount moved to the retention account."""
+
+    seen: Disclosure
+    contract: Contract | None
+    firm: dict[str, str]
+    """The payee: the contractor, or the company that made repairs in its place."""
+    kind: str
+    paid: int
+    withheld: int
+    reversed: Disclosure | None = None
+    """The entry that reversed the payment and freed its invoice, if any."""
+
+
+@dataclass(slots=True)
+class Transaction:
+    """A transfer to a contractor; negative for money returned."""
+
+    seen: Disclosure
+    contract: Contract | None
+    """None if the contract's facts are redacted."""
+    firm: dict[str, str]
+    fen: int
+
+
+@dataclass(slots=True)
+class Variation:
+    """A contract variation, from proposal to outcome."""
+
+    number: int
+    seen: Disclosure
+    state: str = "proposed"
+    effective: Disclosure | None = None

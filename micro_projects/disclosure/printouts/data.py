@@ -1,0 +1,182 @@
+"""Build the template data for printing a notice or a log entry."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset import display
+from micro_projects.disclosure.extensions import queries as extension_queries
+from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.disclosure.notices import display as notice_display
+from micro_projects.disclosure.notices import page_queries
+from micro_projects.disclosure.notices.page_queries import NoticePage
+from micro_projects.disclosure.printouts import template_blocks
+from micro_projects.disclosure.printouts.queries import SignedHead
+from micro_projects.disclosure.printouts.template_blocks import Proof
+from micro_projects.web.formatting import day, last_minute, moment
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.pdf.documents import Data, frame
+from micro_projects.web.pdf.render import unprintable
+
+
+def notice(posted: NoticePage, head: SignedHead, form: str, base_url: str) -> Data:
+    """Return the template data for a notice's PDF in the format `form`, with proof under checkpoint `head`."""
+    notice_row, place = posted.notice, posted.place
+    parts = page_queries.parts(posted.entry)
+    facts = page_queries.facts_of(parts)
+    content = _build_print_content(posted.entry, facts)
+    proof = _build_proof(posted.log.code, posted.entry, head, base_url)
+    has_period = notice_row.ends_at is not None
+    return frame(notice_display.title(notice_row), place.name, notice_row.code) | dict(
+        paper=form,
+        lead=notice_display.sentence(posted.entry),
+        note=_build_deadline_notes(notice_row),
+        **content,
+        period=_build_period_data(notice_row) if has_period else None,
+        object=template_blocks.objection_instructions(
+            base_url, notice_row.code, place, cycle_queries.by_id(notice_row.cycle_id).pack
+        )
+        if has_period
+        else None,
+        contact=template_blocks.contact(base_url, notice_row.code, place),
+        ground=""
+        if has_period
+        else str(
+            _(
+                "依据：%(ground)s。",
+                ground=display.notice_ground(cycle_queries.by_id(notice_row.cycle_id).pack, notice_row.kind),
+            )
+        ),
+        issuer=_get_issuer_name(place),
+        issued_on=day(notice_row.posted_at).rpartition(" ")[0],
+        qr=template_blocks.qr(proof),
+        evidence=template_blocks.evidence(proof, notice_row.code),
+    )
+
+
+def find_unprintable_chars(posted: NoticePage) -> list[str]:
+    """Return the characters in a notice that the PDF fonts lack, which must be written in by hand."""
+    facts = page_queries.facts_of(page_queries.parts(posted.entry))
+    with force_chinese():
+        content = [
+            notice_display.title(posted.notice),
+            notice_display.sentence(posted.entry),
+            _build_print_content(posted.entry, facts),
+        ]
+    return unprintable(content)
+
+
+def disclosure(leaf: page_queries.EntryPage, head: SignedHead, base_url: str) -> Data:
+    """Return the template data for a log entry's PDF, with proof under checkpoint `head`."""
+    parts = page_queries.parts(leaf.entry)
+    facts = page_queries.facts_of(parts)
+    proof = _build_proof(leaf.log.code, leaf.entry, head, base_url)
+    title = str(
+        _(
+            "%(kind)s（公开日志第 %(n)s 条）",
+            kind=notice_display.kind_name(leaf.entry.kind),
+            n=leaf.entry.index,
+        )
+    )
+    answer = parts.get("answer")
+    return frame(title, leaf.place.name, f"{leaf.log.code} / {leaf.entry.index}") | dict(
+        paper="a4",
+        lead=notice_display.sentence(leaf.entry),
+        note=str(_("公开时间：%(at)s。", at=moment(leaf.entry.issued_at))),
+        answer=answer.body.decode() if answer is not None and answer.body is not None else "",
+        **_build_print_content(leaf.entry, facts, in_full=True),
+        qr=template_blocks.qr(proof),
+        evidence=template_blocks.evidence(proof),
+    )
+
+
+def _build_print_content(entry: LogEntry, facts: dict[str, Any] | None, *, in_full: bool = False) -> Data:
+    """Return an entry's facts as print data: the cycle rules, plus a summary table or else all the facts.
+
+    `in_full` includes all facts and hashes even if there is a summary.
+    """
+    if facts is None:
+        return {"tables": [], "block": None, "more": str(_("这部分内容已依法遮盖。"))}
+    ruleset = notice_display.format_ruleset(facts)
+    overview = fact_layout.overview(facts)
+    content = notice_display.content(entry.kind, facts)
+    tables = (
+        template_blocks.ruleset_tables(ruleset.parts, ruleset.before.year if ruleset.before else None)
+        if ruleset
+        else []
+    )
+    tables += [template_blocks.table(overview)] if overview else []
+    brief = overview is not None and not in_full
+    return {
+        "tables": tables,
+        "block": None if brief or content.empty else template_blocks.block(content, hashes=in_full),
+        "more": str(_("各项的全文、依据和理由见网页，或到社区服务窗口查阅。")) if brief else "",
+    }
+
+
+def _build_deadline_notes(notice_row: Notice) -> str:
+    """Return the printed notes saying that a notice was extended or that its deadline is provisional."""
+    extensions = extension_queries.of_notice(notice_row.id)
+    notes = []
+    if extensions:
+        text = _(
+            "截止时间已经顺延，原定%(before)s。以前贴出的作废，以这一张为准。",
+            before=last_minute(extensions[0].ended_at),
+        )
+        notes.append(str(text))
+    gate = notice_row.gate_unconfirmed_at
+    if (
+        notice_row.provisional
+        and gate
+        and place_queries.calendar().provisional_between(notice_row.posted_at, gate)
+    ):
+        notes.append(str(_("工作日历未最后确定，截止时间只会推迟，不会提前。")))
+    return "".join(notes)
+
+
+def _get_issuer_name(place: Place) -> str:
+    """Return the name of the area's issuing body, for the seal line."""
+    if place.level == "community":
+        return str(_("%(place)s居民委员会（盖章）", place=place.name))
+    if place.level == "subdistrict":
+        return str(_("%(place)s办事处（盖章）", place=place.name))
+    return str(_("%(place)s（盖章）", place=place.name))
+
+
+def _build_period_data(notice_row: Notice) -> Data:
+    """Return the print data for a notice's deadline, its length and its legal basis."""
+    assert notice_row.ends_at is not None
+    ruleset = cycle_queries.by_id(notice_row.cycle_id).pack
+    days = ruleset.for_procedure(notice_row.simplified).notice_days[notice_row.kind]
+    count = ngettext(
+        "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
+        "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
+        days,
+        at=moment(notice_row.posted_at),
+    )
+    ground = display.notice_ground(ruleset, notice_row.kind, simplified=notice_row.simplified)
+    return {
+        "last": last_minute(notice_row.ends_at),
+        "count": str(count),
+        "law": str(_("期限依据：%(ground)s。", ground=ground)),
+    }
+
+
+def _build_proof(log: str, entry: LogEntry, head: SignedHead, base_url: str) -> Proof:
+    """Return the verification data to print for a log entry under checkpoint `head`."""
+    return Proof(
+        base_url=base_url,
+        log=log,
+        index=entry.index,
+        content=entry.content,
+        size=head.size,
+        root=head.root,
+        key=head.key,
+    )

@@ -1,0 +1,82 @@
+"""PDF downloads for notices (generated in advance) and log entries (generated reproducibly on request)."""
+
+from __future__ import annotations
+
+from typing import Any
+from urllib.parse import urlsplit
+
+from flask import Response, current_app, redirect, url_for
+
+from micro_projects.disclosure.blueprint import bp
+from micro_projects.disclosure.log import queries
+from micro_projects.disclosure.notices import page_queries
+from micro_projects.disclosure.printouts import data as printout_data
+from micro_projects.disclosure.printouts import queries as printout_queries
+from micro_projects.disclosure.printouts import rules
+from micro_projects.disclosure.printouts.pdf_generation import typeset_notice
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import allow
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.pdf.documents import pdf
+from micro_projects.web.pdf.render import typeset
+
+
+@bp.get("/notices/<code>.pdf")
+@allow("notice.read")
+def sheet(code: str) -> Any:
+    """Serve a notice's A4 PDF for the notice board."""
+    return _serve_notice_pdf(code, "a4", code)
+
+
+@bp.get("/notices/<code>/poster.pdf")
+@allow("notice.read")
+def poster(code: str) -> Any:
+    """Serve a notice's A3 poster PDF."""
+    return _serve_notice_pdf(code, "a3", f"{code}-A3")
+
+
+@bp.get("/notices/<code>/large.pdf")
+@allow("notice.read")
+def large(code: str) -> Any:
+    """Serve a notice's large-print PDF."""
+    return _serve_notice_pdf(code, "large", f"{code}-large")
+
+
+@bp.get("/notices/<code>/print")
+@allow("notice.read")
+def sheet_before(code: str) -> Any:
+    """Redirect the former print page URL to the notice's PDF."""
+    return redirect(url_for("notices.sheet", code=code), 301)
+
+
+def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
+    """Return a notice's PDF as the download `name`. Raises `Refused` if it is not generated yet or is redacted."""
+    row = printout_queries.sheet(code, form)
+    if row is None:
+        queries.notice(code)
+    require(row is not None, rules.NO_SHEET_YET)
+    assert row is not None
+    require(row.pdf is not None, rules.WITHHELD)
+    assert row.pdf is not None
+    settings = current_app.extensions["settings"]
+    if settings.demo:
+        # The demo's sheets were printed where its snapshot was made; their links must lead to this server.
+        posted = page_queries.load_notice_page(code)
+        if posted.log.origin.partition("/")[0] != urlsplit(settings.base_url).netloc:
+            head = printout_queries.first_head(posted.log.id, posted.entry.index)
+            with acquire_slot(), force_chinese():
+                return pdf(typeset_notice(posted, head, form), name)
+    return pdf(row.pdf, name, row.sha256)
+
+
+@bp.get("/disclosures/<log>/<int:index>.pdf")
+@allow("disclosure.read")
+def disclosure_pdf(log: str, index: int) -> Any:
+    """Generate a log entry's PDF. It cites the first checkpoint covering the entry, so the bytes are reproducible."""
+    entry_page = page_queries.load_entry_page(log, index)
+    head = printout_queries.first_head(entry_page.log.id, index)
+    with acquire_slot(), force_chinese():
+        data = printout_data.disclosure(entry_page, head, current_app.extensions["settings"].base_url)
+        body = typeset("disclosure", data, dated=entry_page.entry.issued_at)
+    return pdf(body, f"{log}-{index}")

@@ -1,0 +1,175 @@
+"""Data integrity checks for invariant 10: checkpoints, cosignatures, the signer's state and log succession."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+from flask import current_app
+from sqlalchemy import func, select
+
+from micro_projects.db.transactions import begin_snapshot
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.disclosure.signing import keys, queries
+from micro_projects.disclosure.signing import signer as signing_signer
+from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature
+from micro_projects.extensions import db
+from micro_projects.kernel.check_result import Finding
+from micro_projects.kernel.tlog import cosignature, merkle, note
+from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
+from micro_projects.web.context import now
+
+SIGNED = "10 signed"
+
+
+def heads() -> Iterator[Finding]:
+    """Yield a finding for each checkpoint with a wrong root, body or signature."""
+    for log in _list_logs():
+        roots = dict(_recompute_roots(log))
+        all_keys = queries.keys(log.id)
+        for head in queries.checkpoints(log.id):
+            where = f"log {log.code} at {head.size}"
+            if roots.get(head.size) != head.root:
+                yield Finding(SIGNED, f"{where}: the entries make another root than was signed")
+            keys = queries.verifiers(log.origin, queries.keys_valid_at(all_keys, head.size))
+            try:
+                opened = note.open_note(head.note, keys)
+                signed = len(opened.verified) == len(keys)
+                if not signed or parse(opened.text) != Checkpoint(log.origin, head.size, head.root):
+                    yield Finding(SIGNED, f"{where}: the note says something else, or a key did not sign it")
+            except note.BadNote as error:
+                yield Finding(SIGNED, f"{where}: {error}")
+
+
+def _recompute_roots(log: Log) -> Iterator[tuple[int, bytes]]:
+    """Yield (size, root) at each checkpoint size, recomputed from the entries in one pass."""
+    sizes = iter(
+        db.session.scalars(
+            select(LogCheckpoint.size).where(LogCheckpoint.log_id == log.id).order_by(LogCheckpoint.size)
+        ).all()
+    )
+    peaks: list[tuple[int, bytes]] = []
+    size = next(sizes, None)
+    for index, entry in enumerate(queries.entry_bytes(log.id, 0, log.size), 1):
+        level, digest = 0, merkle.leaf_hash(entry)
+        while peaks and peaks[-1][0] == level:
+            digest = merkle.node_hash(peaks.pop()[1], digest)
+            level += 1
+        peaks.append((level, digest))
+        if index == size:
+            yield index, merkle.root_of((), after=peaks)
+            size = next(sizes, None)
+
+
+def cosignatures() -> Iterator[Finding]:
+    """Yield a finding for each stored cosignature that does not match its witness, checkpoint or time."""
+    witnesses = {
+        witness.id: cosignature.Verifier(witness.name, witness.public)
+        for witness in queries.registered_witnesses()
+    }
+    query = select(LogCosignature, LogCheckpoint.note).join(
+        LogCheckpoint,
+        (LogCheckpoint.log_id == LogCosignature.log_id) & (LogCheckpoint.size == LogCosignature.size),
+    )
+    for stored, signed_note in db.session.execute(query):
+        try:
+            text, _lines = note.split(signed_note)
+            _verifier, at = cosignature.verify(stored.line, text, [witnesses[stored.witness_id]])
+            is_valid = at == int(stored.seen_at.timestamp())
+        except note.BadNote:
+            is_valid = False
+        if not is_valid:
+            yield Finding(SIGNED, f"a cosignature at {stored.size} is not what its witness signed")
+
+
+def signer() -> Iterator[Finding]:
+    """Yield findings if signing has stalled, or the signer's keys or saved checkpoint are missing or exposed."""
+    head = queries.head()
+    if head is None:
+        return
+    alarm = queries.alarm(head.id)
+    if alarm is not None:
+        yield Finding(SIGNED, f"log {head.code}: nothing is signed since {alarm.at}: {alarm.what}")
+    since = queries.waiting_since(head)
+    if since is not None and now() - since > queries.PATIENCE:
+        yield Finding(
+            SIGNED, f"log {head.code}: {head.size - head.signed} entries wait to be signed since {since}"
+        )
+    if current_app.extensions["settings"].signer:
+        yield from _check_key_folder(head, current_app.extensions["settings"].keys)
+
+
+def _check_key_folder(head: queries.LogStatus, folder: Path) -> Iterator[Finding]:
+    """Yield integrity findings if the log signer's key directory is readable by others, lacks an active key, or has
+    saved checkpoints that disagree with the database.
+    """
+    if line := keys.exposed(folder):
+        yield Finding(SIGNED, line)
+    codes = {log.code for log in _list_logs()}
+    for code in keys.list_checkpointed_logs(folder):
+        if code not in codes:
+            yield Finding(SIGNED, f"the signer remembers log {code}, which the database does not have")
+    if not head.signed:
+        return
+    if not _is_saved_checkpoint_current(head, folder) and not _was_being_signed(head, folder):
+        yield Finding(
+            SIGNED, f"log {head.code}: the signer does not remember the head signed at {head.signed}"
+        )
+    available_keys = {signer.verifier.public for signer in keys.signers(folder, head.code)}
+    for key in queries.keys_valid_at(queries.keys(head.id), head.size + 1):
+        if key.public not in available_keys:
+            yield Finding(SIGNED, f"log {head.code}: private key {key.number} is not in {folder}")
+
+
+def _is_saved_checkpoint_current(head: queries.LogStatus, folder: Path) -> bool:
+    """Return whether the signer's saved checkpoint equals the newest one in the database."""
+    return (
+        keys.read_checkpoint(folder, head.code)
+        == db.session.get_one(LogCheckpoint, (head.id, head.signed)).note
+    )
+
+
+def _was_being_signed(head: queries.LogStatus, folder: Path) -> bool:
+    """Return whether the saved checkpoint is ahead of `head` only because the signer is working concurrently.
+
+    State is read in the order the signer writes it and without waiting for its lock, as it may be stalled.
+    """
+    last = signing_signer.saved_checkpoint(head, folder)
+    if last is None or last.size <= head.signed:
+        return False
+    at_work = keys.is_taken(folder)
+    begin_snapshot()
+    later = queries.head() or head
+    return (at_work or later.signed >= last.size) and signing_signer.diagnose_divergence(later, last) is None
+
+
+def succession() -> Iterator[Finding]:
+    """Yield a finding if a log grew after being succeeded, or its successor does not open by citing it."""
+    logs = _list_logs()
+    for predecessor, log in pairwise(logs):
+        last = db.session.scalar(
+            select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == predecessor.id)
+        )
+        if last is not None and last > log.made_at:
+            yield Finding(SIGNED, f"log {predecessor.code} grew after {log.code} had begun")
+        first = db.session.get(LogEntry, (log.id, 0))
+        if first is None or first.kind != "log.begun":
+            yield Finding(SIGNED, f"log {log.code} does not begin with what it goes on from")
+            continue
+        part = db.session.get(ContentPart, (log.id, 0, "facts"))
+        facts: dict[str, Any] = json.loads(part.body) if part is not None and part.body else {}
+        if facts.get("predecessor") != predecessor.code or facts.get("signed_size", -1) < queries.signed_size(
+            predecessor.id
+        ):
+            yield Finding(SIGNED, f"log {log.code} names another log, or less than was signed of it")
+
+
+def _list_logs() -> list[Log]:
+    """Return all logs, oldest first."""
+    return list(db.session.scalars(select(Log).order_by(Log.id)))
+
+
+CHECKS = (heads, cosignatures, signer, succession)

@@ -1,0 +1,111 @@
+"""Task list queries: notices to post, letter boxes to check and draws that need a public number."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from sqlalchemy import Executable, case, exists, func, or_, select, true
+from sqlalchemy.sql.elements import ColumnElement
+
+from micro_projects.community.places.models import Place
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure import hookspecs
+from micro_projects.disclosure.boards import queries as board_queries
+from micro_projects.disclosure.extensions.models import NoticeExtension
+from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport, RandomDraw
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.tasks import MOST
+
+ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
+
+
+class BoardTask(NamedTuple):
+    """A notice and the worker's task for it.
+
+    `what` is `post` (post it), `new` (replace it after an extension), `look` (check it is still there) or `box`
+    (empty the letter box).
+    """
+
+    notice: Notice
+    what: str
+
+
+def list_board_tasks(actor: Actor, now: datetime) -> Sequence[BoardTask]:
+    """Return a community worker's notice board and letter box tasks, earliest end first; empty for other roles."""
+    if "worker" not in actor.roles:
+        return []
+    return [BoardTask(row[0], row[1]) for row in db.session.execute(*_select_board_tasks(actor, now))]
+
+
+@built_once
+def _select_board_tasks(actor: Actor, now: datetime) -> Executable:
+    """Build the query for a community worker's (notice, task) rows.
+
+    The task is `look` (check a reported copy), `post`, `new` (replace the paper after an extension) or `box` (empty
+    the letter box).
+    """
+    waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
+    place_ids = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
+    to_post = (Notice.ends_at > now) & ~board_queries.is_posted()
+    to_look = (Notice.ends_at > now) & board_queries.has_pending_report()
+    to_renew = (Notice.ends_at > now) & board_queries.is_posted() & _is_printout_outdated()
+    to_empty = (Notice.ends_at <= now) & Notice.letter_box_at.is_(None) & waiting
+    return (
+        select(Notice, case((to_look, "look"), (to_post, "post"), (to_renew, "new"), else_="box"))
+        .where(Notice.place_id.in_(place_ids), or_(to_look, to_post, to_renew, to_empty))
+        .order_by(Notice.ends_at, Notice.id)
+        .limit(MOST)
+    )
+
+
+def _is_printout_outdated() -> ColumnElement[bool]:
+    """Return the SQL condition that a `Notice` was extended after its last posting, so the paper is out of date."""
+    last_posted_at = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
+    return exists().where(
+        NoticeExtension.notice_id == Notice.id,
+        NoticeExtension.at >= last_posted_at.correlate(Notice).scalar_subquery(),
+    )
+
+
+def _is_draw_needed() -> ColumnElement[bool]:
+    """Return the SQL condition that a random draw (`RandomDraw`) is still needed, according to the hook for its
+    purpose; true if there is no hook.
+    """
+    purposes = hookspecs.select_lot_needed.kinds()
+    return case(
+        *((RandomDraw.purpose == purpose, hookspecs.select_lot_needed(purpose)) for purpose in purposes),
+        else_=true(),
+    )
+
+
+def is_wanted(lot: RandomDraw) -> bool:
+    """Return whether the random draw is still needed for its purpose."""
+    return bool(db.session.scalar(select(_is_draw_needed()).where(RandomDraw.id == lot.id)))
+
+
+def draws_without_number(actor: Actor) -> Sequence[RandomDraw]:
+    """Return the draws whose public number the actor can enter, excluding those where they made the first entry."""
+    if not actor.paths(*ENTER_NUMBERS):
+        return []
+    return db.session.scalars(*_select_draws_without_number(actor)).all()
+
+
+@built_once
+def _select_draws_without_number(actor: Actor) -> Executable:
+    """Build the query for the pending random draws whose public seed number the actor can enter, earliest due
+    first.
+    """
+    query = select(RandomDraw).where(
+        in_or_below(RandomDraw.path, actor.paths(*ENTER_NUMBERS)),
+        RandomDraw.drawn_at.is_(None),
+        RandomDraw.second_entered_by.is_(None),
+        # listed in the council's own task, with the deadline for signing the minutes
+        RandomDraw.purpose != "signers",
+        _is_draw_needed(),
+        or_(RandomDraw.first_entered_by.is_(None), RandomDraw.first_entered_by != actor.person_id),
+    )
+    return query.order_by(RandomDraw.number_due_at, RandomDraw.id)

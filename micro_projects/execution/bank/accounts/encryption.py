@@ -1,0 +1,77 @@
+"""Encryption of bank details, and blind indexes for comparing them without decryption."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import asdict, dataclass
+
+from micro_projects.community.people import queries as people_queries
+from micro_projects.execution.bank.rules import digits, plain_name
+
+PAYEE, OWN, LINE, RULE = "payee_account", "paying_account", "bank_line", "bank_rule"
+"""Context labels that bind each ciphertext to its purpose."""
+
+
+@dataclass(frozen=True, slots=True)
+class AccountDetails:
+    """A bank account's details in plain text."""
+
+    number: str
+    bank: str
+    bank_code: str = ""
+    holder: str = ""
+    """A contributor's name at the bank. Other holders' names are stored unencrypted."""
+
+
+@dataclass(frozen=True, slots=True)
+class LineText:
+    """The text of a bank statement line: counterparty name and account, memo and serial number."""
+
+    name: str
+    number: str
+    text: str
+    serial: str = ""
+
+
+def seal(wrapped: bytes, kind: str, what: AccountDetails | LineText) -> bytes:
+    """Return bank account details or statement text encrypted under the `wrapped` data key; the label `kind` is
+    needed to decrypt it.
+    """
+    return people_queries.vault().seal(wrapped, kind, json.dumps(asdict(what), ensure_ascii=False))
+
+
+def details(wrapped: bytes, kind: str, sealed: bytes) -> AccountDetails:
+    """Decrypt an account's details. The caller is responsible for the audit entry."""
+    return AccountDetails(**json.loads(people_queries.vault().open(wrapped, kind, sealed)))
+
+
+def decrypt_line_text(wrapped: bytes, sealed: bytes) -> LineText:
+    """Decrypt the text of a bank statement line."""
+    return LineText(**json.loads(people_queries.vault().open(wrapped, LINE, sealed)))
+
+
+def reader(wrapped: bytes) -> Callable[[bytes], LineText]:
+    """Return a function that decrypts many lines of one statement, unwrapping the key once."""
+    open_ = people_queries.vault().opener(wrapped)
+    return lambda sealed: LineText(**json.loads(open_(LINE, sealed)))
+
+
+def decrypt_rule_pattern(wrapped: bytes, sealed: bytes) -> LineText:
+    """Decrypt and return the counterparty and memo pattern of a saved rule that explains bank statement lines."""
+    return LineText(**json.loads(people_queries.vault().open(wrapped, RULE, sealed)))
+
+
+def name_index(name: str) -> bytes:
+    """Return the blind index (keyed hash) of a normalised account holder name."""
+    return people_queries.vault().index("bank_name", plain_name(name))
+
+
+def number_index(number: str) -> bytes:
+    """Return the blind index (keyed hash) of a normalised account number."""
+    return people_queries.vault().index("bank_number", digits(number))
+
+
+def tail(number: str) -> str:
+    """Return the last four digits of an account number, the only part ever displayed."""
+    return number[-4:]

@@ -1,0 +1,73 @@
+"""Views in which finance staff enter budget codes."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import Any
+
+from flask import render_template, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.budget_codes import actions, queries
+from micro_projects.execution.budget_codes.forms import Classify
+from micro_projects.execution.funds.top_ups import queries as top_up_queries
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.form_handling import handle_project_form
+from micro_projects.kernel.batch import Slug
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+
+
+@bp.route("/c/<place>/<cycle:year>/money/codes", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
+@allow("project.classify")
+def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
+    """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
+    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
+    top_up = top_up_queries.by_number(cycle.id, number) if number else None
+    current = queries.of_grant(cycle.id, top_up.id if top_up else None)
+    initial = current or queries.suggested(cycle)
+    form = Classify(data=asdict(initial) if initial else {})
+    back_url = url_for("bank.vouchers", place=place)
+    return handle_form(
+        form,
+        lambda now: actions.classify_grant(get_actor(), cycle, top_up, form.codes(), now),
+        lambda refused: render_template(
+            "execution/budget_codes/classify_grant.html",
+            place=community,
+            cycle=cycle,
+            top_up=top_up,
+            form=form,
+            is_guess=initial is not None and current is None,
+            back=back_url,
+            extra=format_refusal_lines(refused),
+        ),
+        back_url,
+    )
+
+
+@bp.route("/projects/<code>/payments/<int:number>/codes", methods=["GET", "POST"])
+@allow("project.classify")
+def classify_payment(code: str, number: int) -> Any:
+    """Show and handle the budget code form for one payment."""
+    project = project_queries.project(code)
+    request = project_queries.payment(project.id, number)
+    current = queries.of_payment(project, request)
+    form = Classify(data=asdict(current.codes) if current else {})
+    return handle_project_form(
+        project,
+        "project.classify",
+        form,
+        lambda at: actions.classify_payment(get_actor(), project, request, form.codes(), at),
+        title=_("第%(n)d号请款的预算科目", n=number),
+        lede=_("只改这一笔；同一年同类项目以后的付款，先按最近一笔填好，由您核对。"),
+        label=_("保存"),
+        back=url_for("projects.payment", code=code, number=number),
+    )

@@ -1,0 +1,213 @@
+"""Commands to change a contractor's representative (更换经办人): an officer proposes and finance confirms."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.log.writer import disclose
+from micro_projects.execution.contractors import queries
+from micro_projects.execution.contractors.models import Contractor, RepresentativeChange
+from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
+from micro_projects.execution.project import award_queries, hook_queries, parties, refusals
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
+from micro_projects.web.access import NOT_ALLOWED, permit
+from micro_projects.web.i18n.messages import build_message
+
+CHANGED = N_("%(firm)s换了经办人：街道专员提出，财务确认。合同和收款账户不变。")
+NAMED = N_(
+    "街道提出由另一个人替您经办%(firm)s的事，财务确认后生效。不对的，请马上告诉街道财务。理由：%(reason)s"
+)
+NO_LONGER = N_("%(firm)s换了经办人，您不再替它报价、提交节点或请款。理由：%(reason)s")
+FROM_NOW = N_("从现在起由您经办%(firm)s的事。请核对单位信息和收款账户；要改收款账户，仍由财务回拨电话核实。")
+ALL_APART = N_("%(firm)s更换经办人要由财务确认，但现任的财务都要回避：请管理员再登记一位。")
+DECLINED = N_("%(firm)s的经办人没有更换，仍是原来的人。")
+
+NOT_A_CONTRACTOR = Refusal(
+    "speaker_not_a_contractor",
+    N_("没有这个账号，或者它现在没有承接单位的岗位。"),
+    N_("请核对登录名；还没有账号或岗位的，请管理员先开通。"),
+    422,
+)
+SPEAKS_ALREADY = Refusal(
+    "speaks_already",
+    N_("这个账号已经是一家单位的经办人。"),
+    N_("一个账号只经办一家单位，请换一个账号。"),
+    422,
+)
+HAS_A_PART = Refusal(
+    "speaker_has_a_part",
+    N_("这个人是项目“%(title)s”的提案人或监督员，或与提案人同户，不能替它的承接单位经办。"),
+    N_("请这家单位另派一个人。"),
+    422,
+)
+NOT_APART = Refusal(
+    "speaker_not_apart",
+    N_("您与这家单位有关联，或者就是新的经办人，不能由您办理。"),
+    N_("请由另一位有权限的人办理。"),
+    403,
+)
+WORKS_ELSEWHERE = Refusal(
+    "speaker_elsewhere",
+    N_("这家单位承接的项目都不在您的辖区。"),
+    N_("请由它承接过项目的街道更换经办人。"),
+    403,
+)
+NAMED_ALREADY = Refusal(
+    "speaker_named", N_("已经提出了新的经办人，正在等财务确认。"), N_("要改的，请先退回那一次。")
+)
+NOBODY_NAMED = Refusal(
+    "no_speaker_named", N_("这次更换已经办完或退回。"), N_("请重新打开这一页，看现在的经办人是谁。")
+)
+
+
+def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> RepresentativeChange:
+    """Propose the account `login` as the contractor's new representative and return the pending change.
+
+    The current representative is notified. Nothing changes until finance confirms.
+    """
+    require("officer" in by.roles and firm.kind != "staff", NOT_ALLOWED)
+    office = require_found(queries.office_for(by, firm), WORKS_ELSEWHERE)
+    permit(by, "project.propose_speaker", office.place_id, office.path)
+    require(queries.open_change(firm.id) is None, NAMED_ALREADY)
+    require(reason.strip(), refusals.REASON_NEEDED)
+    new_id = require_found(people_queries.account(login), NOT_A_CONTRACTOR).person_id
+    _require_eligible_representative(by, firm, new_id, now)
+    change = RepresentativeChange(
+        contractor_id=firm.id,
+        place_id=office.place_id,
+        path=office.path,
+        old_id=firm.person_id,
+        new_id=new_id,
+        reason=reason,
+        proposed_by=by.id,
+        proposed_at=now,
+        confirmed=None,
+        decided_by=None,
+        decided_at=None,
+    )
+    db.session.add(change)
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "project.propose_speaker", None, now, **_build_audit_details(change))
+    inbox.send_notification(
+        [firm.person_id],
+        build_message(NAMED, firm=firm.name, reason=reason),
+        _build_contractor_url(firm),
+        now,
+        at_once=True,
+    )
+    if conflict_queries.whole_finance_tied(office.path, firm.id, now, aside=(by.id, new_id)):
+        recipients = {
+            holder.person_id
+            for holder in people_queries.holders(office.path, now, ("finance", "officer", "admin"))
+        }
+        inbox.send_notification(
+            recipients,
+            build_message(ALL_APART, firm=firm.name),
+            _build_contractor_url(firm),
+            now,
+            at_once=True,
+        )
+    return change
+
+
+def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
+    """Confirm a change of representative as finance staff, and publish it.
+
+    The contractor's bank account is unchanged; changing it still needs the usual call-back check.
+    """
+    change = _require_pending_change(firm, change_id)
+    permit(by, "project.confirm_speaker", change.place_id, change.path)
+    require(by.id != change.proposed_by, refusals.OWN_WORK)
+    people_actions.require_independent_signer(by, now)
+    _require_eligible_representative(by, firm, change.new_id, now)
+    change.confirmed, change.decided_by, change.decided_at = True, by.id, now
+    db.session.flush()
+    holders = queries.registration_data(firm).get("holders", "").splitlines()
+    firm.holders = queries.sealed_holders(change.new_id, holders)
+    firm.person_id = change.new_id
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "project.confirm_speaker", None, now, **_build_audit_details(change))
+    message = build_message(CHANGED, firm=firm.name)
+    inbox.send_notification(
+        [change.old_id],
+        build_message(NO_LONGER, firm=firm.name, reason=change.reason),
+        _build_contractor_url(firm),
+        now,
+    )
+    inbox.send_notification([change.new_id], build_message(FROM_NOW, firm=firm.name), "/contractor", now)
+    inbox.send_notification([change.proposed_by], message, _build_contractor_url(firm), now)
+    facts = {
+        "contractor": {"credit_code": firm.credit_code, "name": firm.name},
+        "reason": mark_user_text(change.reason),
+        "tied": _recompute_conflicts(firm, now),
+    }
+    disclose(
+        "project.speaker_changed", message, place_id=change.place_id, path=change.path, at=now, facts=facts
+    )
+
+
+def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
+    """Reject or withdraw a pending change of representative and notify those involved."""
+    change = _require_pending_change(firm, change_id)
+    permit(by, "project.decline_speaker", change.place_id, change.path)
+    require(by.id == change.proposed_by or not conflict_queries.is_tied(by.id, firm.id, now), NOT_APART)
+    change.confirmed, change.decided_by, change.decided_at = False, by.id, now
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "project.decline_speaker", None, now, **_build_audit_details(change))
+    recipients = sorted({change.old_id, change.proposed_by} - {by.id})
+    inbox.send_notification(
+        recipients, build_message(DECLINED, firm=firm.name), _build_contractor_url(firm), now
+    )
+
+
+def _require_pending_change(contractor: Contractor, change_id: int) -> RepresentativeChange:
+    """Return the pending change of representative; raise `Refused` unless its id is `change_id`."""
+    change = require_found(queries.open_change(contractor.id), NOBODY_NAMED)
+    require(change.id == change_id, NOBODY_NAMED)
+    return change
+
+
+def _require_eligible_representative(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
+    """Raise `Refused` if `by` has a conflict of interest or the new representative is ineligible.
+
+    Checked at both proposal and confirmation, which may be days apart.
+    """
+    require(by.id != new_id and not conflict_queries.is_tied(by.id, contractor.id, now), NOT_APART)
+    candidate = people_queries.actor(new_id, now)
+    require(candidate is not None and "contractor" in candidate.roles, NOT_A_CONTRACTOR)
+    require(award_queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
+    for project in queries.works_in(contractor.id):
+        involved = hook_queries.proposers(project) | parties.supervisors(project)
+        require(new_id not in involved, HAS_A_PART, title=project.title)
+
+
+def _recompute_conflicts(contractor: Contractor, now: datetime) -> list[dict[str, Any]]:
+    """Recompute and store the contractor's conflicts of interest in its projects; return them as log facts.
+
+    People with a conflict may not award, inspect or pay.
+    """
+    ties = []
+    for project, invitation in queries.live_bids(contractor.id):
+        ties += note_ties(
+            project, invitation, [bidder for _, bidder in award_queries.quotations(invitation.id)], now
+        )
+    return tie_facts(list(dict.fromkeys(ties)), [contractor])
+
+
+def _build_audit_details(change: RepresentativeChange) -> dict[str, Any]:
+    """Return the audit trail details for a change of a contractor's representative."""
+    return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
+
+
+def _build_contractor_url(contractor: Contractor) -> str:
+    """Return the URL path of the contractor's page."""
+    return f"/contractors/{contractor.credit_code}"

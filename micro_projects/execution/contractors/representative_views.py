@@ -1,0 +1,90 @@
+"""Views in which officers and finance staff change a contractor's representative."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.community.people import queries as people_queries
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.contractors import queries, representative_actions
+from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.project import award_queries
+from micro_projects.execution.project.forms import RepresentativeForm
+from micro_projects.execution.providers.queries import find_inviting_area
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines, translate_refusal
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import publish
+from micro_projects.web.secret_flash import read_secret
+from micro_projects.web.transactions import begin_write
+
+
+@bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
+@allow("project.read_speaker")
+def speaker(credit_code: str) -> Any:
+    """Show a contractor's representative and any pending change, and handle an officer's proposal."""
+    contractor, form, by = award_queries.contractor(credit_code), RepresentativeForm(), get_actor()
+
+    def render_page(refused: Refused | None) -> str:
+        """Render the page for changing a contractor's representative, with the actions the user may take."""
+        change = queries.open_change(contractor.id)
+        elsewhere = "officer" in by.roles and not change and queries.office_for(by, contractor) is None
+        tied = conflict_queries.is_tied(by.id, contractor.id, now())
+        has_conflict = tied or (change is not None and by.id == change.new_id)
+        return render_template(
+            "execution/representative.html",
+            firm=contractor,
+            form=form,
+            change=change,
+            names=people_queries.names(
+                [contractor.person_id, *([change.new_id, change.proposed_by] if change else [])]
+            ),
+            proposes="officer" in by.roles and not elsewhere and not has_conflict,
+            aside=translate_refusal(representative_actions.NOT_APART, {}) if has_conflict else (),
+            elsewhere=elsewhere,
+            activation=read_secret(request.path, now()),
+            has_no_account=lambda: find_inviting_area(contractor) is not None,
+            confirms=change
+            and not has_conflict
+            and by.id != change.proposed_by
+            and may(by, "project.confirm_speaker", change.place_id, change.path),
+            declines=change
+            and (not tied or by.id == change.proposed_by)
+            and may(by, "project.decline_speaker", change.place_id, change.path),
+            extra=format_refusal_lines(refused),
+        )
+
+    return handle_form(
+        form,
+        lambda at: representative_actions.propose(
+            by, contractor, form.account.data or "", form.reason.data or "", at
+        ),
+        render_page,
+        url_for("projects.speaker", credit_code=credit_code),
+    )
+
+
+@bp.post("/contractors/<credit_code>/speaker/confirm")
+@allow("project.confirm_speaker")
+def confirm_speaker(credit_code: str) -> Any:
+    """Confirm the pending change of a contractor's representative and redirect back."""
+    with publish() as at:
+        representative_actions.confirm(
+            get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+        )
+    return redirect(url_for("projects.speaker", credit_code=credit_code), 303)
+
+
+@bp.post("/contractors/<credit_code>/speaker/decline")
+@allow("project.decline_speaker")
+def decline_speaker(credit_code: str) -> Any:
+    """Reject the pending change of a contractor's representative and redirect back."""
+    with begin_write() as at:
+        representative_actions.decline(
+            get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+        )
+    return redirect(url_for("projects.speaker", credit_code=credit_code), 303)

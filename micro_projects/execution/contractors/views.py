@@ -1,0 +1,84 @@
+"""Views for the public contractor register and contractors' self-registration."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import render_template, request, url_for
+
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.contractors import actions, performance_records, queries, rules
+from micro_projects.execution.procurement import pages as procurement_pages
+from micro_projects.execution.project import award_queries, page_queries
+from micro_projects.execution.project.forms import RegisterContractor
+from micro_projects.execution.project.machine import STATES, TONES
+from micro_projects.kernel import text
+from micro_projects.web import paging
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+
+
+@bp.route("/contractor", methods=["GET", "POST"])
+@allow("project.register_contractor")
+def register_contractor() -> Any:
+    """Show and handle the form in which a contractor registers or updates its company."""
+    company = award_queries.contractor_of(get_actor().id)
+    form = RegisterContractor(data=queries.registration_data(company) if company else None)
+    return handle_form(
+        form,
+        lambda at: actions.register_contractor(get_actor(), form.said(), at),
+        lambda refused: render_template(
+            "execution/register.html", form=form, firm=company, extra=format_refusal_lines(refused)
+        ),
+        lambda _: url_for("projects.contractor", credit_code=form.said().credit_code),
+    )
+
+
+@bp.get("/contractors")
+@allow("project.read")
+def contractors() -> Any:
+    """List contractors with their performance records, searchable by name or credit code."""
+    search = text.clean_line(request.args.get("q", ""))[:80]
+    page = paging.page(
+        queries.listed(search, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
+    )
+    search_param = search or None
+    return render_template(
+        "execution/contractors.html",
+        words=search,
+        rows=page.rows,
+        records=performance_records.records([company.id for company, _until in page.rows]),
+        next_url=url_for("projects.contractors", after=page.next_key, q=search_param)
+        if page.next_key
+        else "",
+        first_url=url_for("projects.contractors", q=search_param) if paging.after_id() else "",
+        record_of=procurement_pages.describe_track_record,
+    )
+
+
+@bp.get("/contractors/<credit_code>")
+@allow("project.read")
+def contractor(credit_code: str) -> Any:
+    """Show a contractor's public page: performance record, suspensions and contracts."""
+    company = award_queries.contractor(credit_code)
+    rows = page_queries.of_contractor(company.id, paging.after_id(), paging.SIZE + 1)
+    page = paging.page(rows, key=lambda row: row[1].id)
+    by = get_actor_or_none()
+    page_url = url_for("projects.contractor", credit_code=credit_code)
+    return render_template(
+        "execution/contractor.html",
+        firm=company,
+        record=performance_records.records([company.id])[company.id],
+        defects=performance_records.defects(company.id),
+        suspensions=queries.suspensions(company.id),
+        kinds=rules.KINDS,
+        grounds=rules.GROUNDS,
+        rows=page.rows,
+        next_url=f"{page_url}?after={page.next_key}" if page.next_key else "",
+        states=STATES,
+        tones=TONES,
+        in_office=by is not None and bool(by.roles & {"officer", "finance"}),
+        now=now(),
+    )

@@ -1,0 +1,66 @@
+"""SQL conditions and queries for excluding or listing reversed ledger entries."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, exists, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.query_cache import get_alias
+from micro_projects.execution.funds.models import IncomeReversal, Posting
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+
+
+def is_not_reversed() -> ColumnElement[bool]:
+    """Return a SQL condition that a `Posting` is neither reversed nor itself a reversal."""
+    counter = get_alias(Posting, "counter")
+    is_reversed = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
+    return (Posting.act != "strike") & ~is_reversed.correlate_except(counter)
+
+
+def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
+    """Return a SQL condition that the posting for a voucher (pledge movement or top-up) is not reversed."""
+    posted, counter = get_alias(Posting, "posted"), get_alias(Posting, "counter")
+    is_reversed = exists().where(
+        posted.act == act,
+        posted.voucher_id == voucher_id,
+        counter.act == "strike",
+        counter.voucher_id == posted.id,
+    )
+    return ~is_reversed.correlate_except(posted, counter)
+
+
+def select_struck() -> Select[Money, datetime]:
+    """Select the amount and original time of each ledger income entry reversed as wrongly recorded; the joined
+    `SubjectRow` is its cycle.
+    """
+    return (
+        select(IncomeReversal.amount, Posting.at)
+        .join(
+            Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
+        )
+        .join(SubjectRow, SubjectRow.id == IncomeReversal.cycle_id)
+        .where(IncomeReversal.confirmed.is_(True))
+    )
+
+
+def struck_sums(path: str) -> list[tuple[Money, datetime]]:
+    """Return (amount, original time) for each ledger income entry reversed as wrongly recorded, at or below the
+    area `path`.
+    """
+    query = select_struck().where(SubjectRow.path.startswith(path, autoescape=True))
+    return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def pending_reversal_number(project: SubjectRow) -> int | None:
+    """Return the posting number of a contribution to the project that has a pending reversal, or None."""
+    query = select(IncomeReversal.number).join(
+        Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
+    )
+    query = query.where(IncomeReversal.cycle_id == project.cycle_id, IncomeReversal.decided_at.is_(None))
+    return db.session.scalar(
+        query.where(Posting.subject_id == project.id, Posting.act == "contribute").limit(1)
+    )

@@ -1,0 +1,116 @@
+"""Translated summaries of a cycle's statement: its income and where that money is now."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask_babel import gettext as _
+
+from micro_projects.cycles.labels import format_period
+from micro_projects.execution.funds.statement.calculation import Statement
+from micro_projects.execution.funds.statement.totals import BOUND as BOUND
+from micro_projects.execution.funds.statement.totals import FREE as FREE
+from micro_projects.execution.funds.statement.totals import Totals, compute_totals
+from micro_projects.kernel.batch import Slug, split_slug
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+
+INCOME = {
+    "open": N_("年初拨款"),
+    "top_up": N_("追加拨款"),
+    "opening": N_("导入项目带来的资金"),
+    "bring": N_("上年结转"),
+    "contribute": N_("居民和单位出资"),
+}
+"""Labels for the kinds of income."""
+
+
+def received(made: Statement) -> Money:
+    """Return the statement's total income."""
+    return compute_totals(made).total
+
+
+def used(made: Statement) -> list[tuple[str, Money]]:
+    """Return (label, amount) for each non-zero use of the money; the amounts add up to the total income."""
+    totals = compute_totals(made)
+    parts = [
+        (_("付给承接单位"), totals.paid),
+        (_("质保金（到期再付）"), totals.retention),
+        (_("已经安排给项目（还没有付）"), totals.committed),
+        (_("还没有安排"), totals.unallocated),
+        (_("转给其他批次"), totals.to_batches),
+        (_("结转到下一年"), totals.carried),
+        (_("退回财政"), totals.returned),
+        (_("退回居民和单位"), totals.refunded),
+    ]
+    return [(label, amount) for label, amount in parts if amount]
+
+
+def describe_unconfirmed(grant: Money) -> str:
+    """Return a note that the opening grant is not yet confirmed by the bank; empty if `grant` is zero."""
+    if not grant:
+        return ""
+    return str(_("其中年初拨款%(sum)s是按实施细则记的账，财务还没有在银行流水里核对到这笔钱。", sum=grant))
+
+
+def came_in(made: Statement) -> list[tuple[str, Money]]:
+    """Return (label, amount) for each kind of income in the statement."""
+    income = [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in() if act != "transfer_in"]
+    return income + _list_transfers(compute_totals(made))
+
+
+def _list_transfers(totals: Totals) -> list[tuple[str, Money]]:
+    """Return the line for money received from other batches, if there is any."""
+    return [(_("其他批次转入"), totals.from_batches)] if totals.from_batches else []
+
+
+def describe_use(made: Statement, year: Slug) -> str:
+    """Return a sentence stating the year's total income and how it is currently used."""
+    parts = used(made)
+    if not parts and split_slug(year)[1] > 1:
+        return str(_("这一批还没有用钱；表决前从全年还没有安排的资金里转入。"))
+    if not parts:
+        return str(_("本年度还没有启动，账上还没有钱。"))
+    breakdown = _("，").join(
+        _("%(what)s%(sum)s", what=label[:1].lower() + label[1:], sum=sum_) for label, sum_ in parts
+    )
+    return str(
+        _(
+            "%(cycle)s一共有%(sum)s：%(parts)s。",
+            cycle=format_period(year),
+            sum=received(made),
+            parts=breakdown,
+        )
+    )
+
+
+def flow_chart_data(made: Statement) -> dict[str, Any] | None:
+    """Return the data for the money flow chart (sources, stages, returns), or None if there is no income."""
+    totals = compute_totals(made)
+    if not totals.total:
+        return None
+    allocated = Money(sum(project.public + project.others for project in made.projects))
+    contracted = Money(made.balances["contracted"]) + totals.retention + totals.paid
+    unspent = totals.carried + totals.returned + totals.refunded + totals.to_batches
+    return {
+        "stages": [
+            (_("资金合计"), totals.total, ""),
+            (_("安排给项目"), allocated, _("立项的金额，加上变更追加和其他出资")),
+            (_("签了合同"), contracted, _("已付、质保金和待付")),
+            (_("已经付出"), totals.paid, _("质保金%(sum)s另存", sum=totals.retention)),
+        ],
+        "sources": sources(made),
+        "returned": (_("没有用完，退回或结转"), unspent) if unspent else None,
+    }
+
+
+def sources(made: Statement) -> list[tuple[str, Money]]:
+    """Return (label, amount) for the district grant, the carry-over and contributions."""
+    totals = compute_totals(made)
+    return [
+        (_("区财政拨款"), totals.opening + totals.top_ups),
+        (_("上年结转"), totals.brought),
+        *([(_("导入项目带来的资金"), totals.imported)] if totals.imported else []),
+        (_("居民和单位出资"), totals.contributed),
+        *_list_transfers(totals),
+    ]

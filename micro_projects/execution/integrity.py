@@ -1,0 +1,290 @@
+"""Integrity checks of stored project data against invariants 2, 8, 9, 13 and 14."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from typing import Any
+
+from sqlalchemy import and_, exists, func, or_, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.disclosure import integrity as disclosure_integrity
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.imported.integrity import check_opening_balances
+from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.project.evaluation_actions import SETTLED
+from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.project.rules import HOLDERS, WAITS
+from micro_projects.execution.purchases.integrity import check_purchases
+from micro_projects.execution.settlement.models import Settlement
+from micro_projects.execution.termination import integrity as termination_integrity
+from micro_projects.extensions import db
+from micro_projects.kernel.check_result import Finding
+from micro_projects.kernel.money import Money
+from micro_projects.voting.rounds.models import Allocation, Round, RoundProject
+
+LEDGER, PEOPLE, ONCE, STUCK = "8 ledger", "9 three people", "13 once", "14 stuck"
+BEHIND = {"project.contract": "E1", "project.begin_settling": "E3"}
+_COUNTED_AS = {
+    ("supplement", "committed"): "rescope",
+    ("opening", "contracted"): "contract",
+    ("opening", "paid"): "pay",
+}
+PAYING = ("pay", "release_retention")
+
+
+def gates() -> Iterator[Finding]:
+    """Yield an integrity finding for each contract signed before its award notice (E1) ended, or settlement begun
+    before its acceptance notice (E3) ended.
+    """
+    yield from disclosure_integrity.check_actions_during_holds(BEHIND)
+
+
+# Invariants 8 and 13: ledger limits and single payment
+
+
+def money() -> Iterator[Finding]:
+    """Yield a finding for each project whose ledger postings break a spending limit.
+
+    Requires paid ≤ contracted + supplements ≤ approved + supplements + contributions, and public money within the
+    project's cap.
+    """
+    totals = _sum_postings_by_project()
+    query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
+    for project, code in db.session.execute(query):
+        sums = totals[project.id]
+        added = sums["supplement"] + sums["rescope"]
+        # The unused part of a replaced contract returned to the project.
+        contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
+        if project.id in totals and not project.is_imported and sums["commit"] != project.approved.fen:
+            yield Finding(
+                LEDGER, f"project {code}: {sums['commit']} fen were committed, not what was resolved"
+            )
+        if sums["pay"] - sums["reverse"] > contracted:
+            yield Finding(LEDGER, f"project {code}: payments pass what was contracted and added")
+        if contracted > project.approved.fen + added + sums["contribute"]:
+            yield Finding(LEDGER, f"project {code}: contracts pass what was resolved")
+        if project.approved.fen + added > project.cap.fen:
+            yield Finding(LEDGER, f"project {code}: resolved and added pass the cap of its kind")
+
+
+def _sum_postings_by_project() -> defaultdict[int, defaultdict[str, int]]:
+    """Return posted totals in fen, by project id and posting kind (`act`).
+
+    Contract and reversal postings count only where they debit `contracted`. A supplement made before the contract
+    is reported as `rescope`, because the contract amount already includes it.
+    """
+    debit = aliased(LedgerAccount)
+    query = (
+        select(Posting.subject_id, Posting.act, debit.kind, func.sum(Posting.amount))
+        .join(debit, debit.id == Posting.debit_id)
+        .join(Project, Project.id == Posting.subject_id)
+        .where(
+            or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"), is_not_reversed()
+        )
+        .group_by(Posting.subject_id, Posting.act, debit.kind)
+    )
+    totals: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
+    for project, act, account_kind, amount in db.session.execute(query):
+        totals[project][_COUNTED_AS.get((act, account_kind), act)] += _to_fen(amount)
+    return totals
+
+
+def _to_fen(amount: object) -> int:
+    """Return a `Money` or numeric amount as integer fen."""
+    return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
+
+
+def plans() -> Iterator[Finding]:
+    """Yield integrity findings for projects' approved amounts that differ from the vote, payment plans that exceed
+    their contract, and reused invoices.
+    """
+    voted = (
+        select(SubjectRow.code)
+        .select_from(Project)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .join(RoundProject, RoundProject.proposal_id == Project.proposal_id)
+        .join(Round, and_(Round.id == RoundProject.round_id, Round.state == "adopted"))
+        .join(Allocation, and_(Allocation.project_id == RoundProject.id, Allocation.funded))
+    )
+    for code in db.session.scalars(voted.where(RoundProject.cost != Project.approved)):
+        yield Finding(LEDGER, f"project {code}: what was approved is not what was resolved")
+    parts = func.coalesce(func.sum(Milestone.amount), 0)
+    plan = (
+        select(SubjectRow.code, Contract.amount, Contract.advance, parts)
+        .select_from(Contract)
+        .join(SubjectRow, SubjectRow.id == Contract.project_id)
+        .join(Milestone, Milestone.contract_id == Contract.id)
+        .group_by(SubjectRow.code, Contract.id, Contract.amount, Contract.advance)
+    )
+    for code, amount, advance, planned in db.session.execute(plan):
+        if advance.fen + _to_fen(planned) > amount.fen:
+            yield Finding(LEDGER, f"project {code}: its payment plan passes its contract")
+    invoice = (PaymentRequest.invoice_issuer, PaymentRequest.invoice_number)
+    is_first_use = PaymentRequest.used_before.is_(False)
+    duplicates = (
+        select(*invoice).where(PaymentRequest.state.not_in(VOID_PAYMENTS), is_first_use).group_by(*invoice)
+    )
+    for issuer, number in db.session.execute(duplicates.having(func.count() > 1)):
+        yield Finding(LEDGER, f"invoice {number} of {issuer} was used before")
+
+
+def paid_once() -> Iterator[Finding]:
+    """Yield a finding wherever the ledger disagrees with the payment requests.
+
+    A released request must be posted exactly once, and posted back if reversed; no payment may lack a request;
+    every settled project must have its final account.
+    """
+    row = PaymentRequest
+    query = select(
+        SubjectRow.code,
+        row.number,
+        row.state,
+        row.amount,
+        _select_posted_sum(*PAYING),
+        _select_posted_sum("reverse"),
+    )
+    for code, number, state, amount, fen, reversed_fen in db.session.execute(
+        query.join(SubjectRow, SubjectRow.id == row.project_id)
+    ):
+        where = f"project {code}: payment {number}"
+        if state in ("released", "reversed") and _to_fen(fen) != amount.fen:
+            yield Finding(ONCE, f"{where} is not in the ledger as released: {_to_fen(fen)} fen were moved")
+        elif state not in ("released", "reversed") and _to_fen(fen):
+            yield Finding(ONCE, f"{where}: {_to_fen(fen)} fen were moved without a released request")
+        if _to_fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
+            yield Finding(ONCE, f"{where} is {state}, and {_to_fen(reversed_fen)} fen were taken back")
+    has_request = exists().where(PaymentRequest.id == Posting.voucher_id)
+    for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~has_request)):
+        yield Finding(ONCE, f"posting {number} paid without a released request")
+    settled = exists().where(Settlement.project_id == Project.id)
+    lost = select(SubjectRow.code).join(Project, Project.id == SubjectRow.id)
+    for code in db.session.scalars(lost.where(Project.state.in_(SETTLED), ~settled)):
+        yield Finding(ONCE, f"project {code} is settled, but its final account is lost")
+
+
+def _select_posted_sum(*acts: str) -> Any:
+    """Return a correlated subquery summing a payment request's postings of the given kinds."""
+    query = select(func.coalesce(func.sum(Posting.amount), 0)).where(
+        Posting.voucher_id == PaymentRequest.id,
+        Posting.act.in_(acts),
+        Posting.subject_id == PaymentRequest.project_id,
+    )
+    return query.correlate(PaymentRequest).scalar_subquery()
+
+
+# Invariant 9: separation of duties
+
+
+def payments() -> Iterator[Finding]:
+    """Yield findings for payments not requested, verified and released by three different people.
+
+    Also checks that a second person confirmed each reversal and that the audit trail names the same people.
+    """
+    row = PaymentRequest
+    same_person = or_(
+        row.verified_by == row.requested_by,
+        row.released_by == row.requested_by,
+        row.released_by == row.verified_by,
+        and_(row.state == "released", or_(row.verified_by.is_(None), row.released_by.is_(None))),
+    )
+    query = select(SubjectRow.code, row.number).join(SubjectRow, SubjectRow.id == row.project_id)
+    for code, number in db.session.execute(query.where(same_person)):
+        yield Finding(PEOPLE, f"project {code}: payment {number} was not carried by three people")
+    has_confirmed_reversal = exists().where(
+        Reversal.request_id == row.id,
+        Reversal.confirmed.is_(True),
+        Reversal.decided_by.not_in((Reversal.proposed_by, row.released_by, row.requested_by)),
+    )
+    for code, number in db.session.execute(query.where(row.state == "reversed", ~has_confirmed_reversal)):
+        yield Finding(PEOPLE, f"project {code}: payment {number} was reversed without a second person")
+    for act, person_column in (("payment.verify", row.verified_by), ("payment.release", row.released_by)):
+        audited_person = AuditEntry.person_id
+        other = query.join(AuditEntry, and_(AuditEntry.act == act, AuditEntry.subject_id == row.id))
+        for code, number in db.session.execute(
+            other.where(or_(person_column.is_(None), audited_person != person_column))
+        ):
+            yield Finding(PEOPLE, f"project {code}: the journal names somebody else for {act} of {number}")
+
+
+def work() -> Iterator[Finding]:
+    """Yield findings for milestones and acceptances that were not checked by independent people."""
+    milestone, acceptance = Milestone, Acceptance
+    passed = exists().where(
+        MilestoneCheck.milestone_id == milestone.id,
+        MilestoneCheck.kind == "verification",
+        MilestoneCheck.passed,
+        MilestoneCheck.by_id == milestone.verified_by,
+    )
+    not_independent = or_(
+        milestone.inspected_by == milestone.delivered_by,
+        milestone.verified_by == milestone.delivered_by,
+        milestone.verified_by == milestone.inspected_by,
+        and_(
+            milestone.state == "verified",
+            or_(milestone.verified_by.is_(None), milestone.inspected_by.is_(None), ~passed),
+        ),
+    )
+    query: Any = select(SubjectRow.code, milestone.number).join(
+        SubjectRow, SubjectRow.id == milestone.project_id
+    )
+    for code, number in db.session.execute(query.where(not_independent)):
+        yield Finding(
+            PEOPLE, f"project {code}: milestone {number} was not done, inspected and verified by three people"
+        )
+    badly_signed = or_(
+        and_(acceptance.confirmed_by.is_not(None), acceptance.cosigned_by.is_(None)),
+        acceptance.cosigned_by == acceptance.requested_by,
+        acceptance.confirmed_by == acceptance.requested_by,
+        acceptance.confirmed_by == acceptance.cosigned_by,
+    )
+    query = select(SubjectRow.code, acceptance.number).join(
+        SubjectRow, SubjectRow.id == acceptance.project_id
+    )
+    for code, number in db.session.execute(query.where(badly_signed)):
+        yield Finding(PEOPLE, f"project {code}: acceptance {number} was not co-signed by another person")
+
+
+# Invariant 14: no project is stuck
+
+
+def waits() -> Iterator[Finding]:
+    """Yield findings for open tasks of unknown kind or holder, and milestone weights not totalling 100%."""
+    query = select(ProjectTask, SubjectRow.code).join(SubjectRow, SubjectRow.id == ProjectTask.project_id)
+    for wait, code in db.session.execute(query.where(ProjectTask.met_at.is_(None))):
+        if wait.what not in WAITS or wait.holder not in HOLDERS:
+            yield Finding(STUCK, f"project {code} waits for {wait.what} of {wait.holder}: nobody knows them")
+    weights = (
+        select(SubjectRow.code, func.sum(Milestone.weight))
+        .join(Contract, Contract.project_id == SubjectRow.id)
+        .join(Milestone, Milestone.contract_id == Contract.id)
+        .where(Contract.ended_at.is_(None))
+        .group_by(SubjectRow.code)
+    )
+    for code, total_weight in db.session.execute(weights):
+        if total_weight != 100:
+            yield Finding(
+                STUCK,
+                f"project {code}: the weights of its milestones make {total_weight} %: never done",
+            )
+
+
+CHECKS = (
+    gates,
+    money,
+    plans,
+    paid_once,
+    payments,
+    work,
+    waits,
+    check_purchases,
+    check_opening_balances,
+    *termination_integrity.CHECKS,
+)

@@ -1,0 +1,142 @@
+"""Shared helpers for project form views: access checks, form handling and uploads."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, url_for
+
+from micro_projects.community.files import actions as file_actions
+from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.execution.contracts.models import Variation
+from micro_projects.execution.payments.models import Reversal
+from micro_projects.execution.project import parties
+from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.providers.actions import enter_paper
+from micro_projects.execution.providers.forms import PaperScan
+from micro_projects.execution.providers.rules import PAPERS
+from micro_projects.execution.settlement.models import Termination
+from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.web.access import NOT_ALLOWED, may
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.forms import Form
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.preview import publish
+
+_CONTRACTOR_ACTIONS = {
+    "deliver",
+    "request_acceptance",
+    "mend_item",
+    "reply_account",
+    "say_its_side",
+    "claim_receipts",
+    "enter_account",
+}
+_SUPERVISOR_ACTIONS = {"inspect", "cosign"}
+
+
+def require_project_permission(project: Project, name: str) -> None:
+    """Raise `Refused` unless the current user has permission `name` in this project.
+
+    Contractor and supervisor pages also require being this project's contractor or supervisor.
+    """
+    require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
+    act = name.removeprefix("project.")
+    if act in _CONTRACTOR_ACTIONS:
+        parties.require_contractor(get_actor(), project)
+    elif act == "request_payment" and "contractor" not in get_actor().roles:
+        parties.get_represented_contractor(get_actor(), project)
+    elif act in _SUPERVISOR_ACTIONS:
+        parties.require_supervisor(get_actor(), project)
+
+
+def handle_project_form(
+    project: Project,
+    name: str,
+    form: Form,
+    do: Callable[[datetime], Any],
+    *,
+    title: str,
+    template: str = "execution/action_form.html",
+    step: str = "",
+    states: tuple[str, ...] = (),
+    back: str = "",
+    **context: Any,
+) -> Any:
+    """Render a project form, or on a valid POST run `do` in a write transaction and redirect (303).
+
+    `name` is the required permission. Raises `Refused` at once unless the project can take transition `step` and is
+    in one of `states`, where given. The redirect goes to `back`, by default the project page.
+
+    Staff who fill in a provider's form must attach its signed document, and the entry is published as theirs.
+    """
+    code = project.code
+    require_project_permission(project, name)
+    require(not step or MACHINE.can(project.state, step), WRONG_STATE)
+    require(not states or project.state in states, WRONG_STATE)
+    kind = name.removeprefix("project.")
+    provider = parties.find_paper_provider(get_actor(), project) if kind in PAPERS else None
+    if provider is not None:
+        scan = PaperScan()
+        scan.validate_on_submit()  # first, so that the upload survives an error in the main form
+        context |= {"paper_provider": provider, "paper_scan": scan, "files": True}
+
+    def run_action(at: datetime) -> Any:
+        """Run the command, after recording the paper document if there must be one."""
+        if provider is not None:
+            file_id = attach_project_file(project, scan.paper.prepared, PAPERS[kind], at, public=False)
+            enter_paper(get_actor(), project, provider, kind, file_id, at)
+        return do(at)
+
+    def render_page(refused: Refused | None) -> str:
+        """Render the project form, with any error."""
+        return render_template(
+            template,
+            project=project,
+            form=form,
+            title=title,
+            code=code,
+            extra=format_refusal_lines(refused),
+            **context,
+        )
+
+    return handle_form(
+        form, run_action, render_page, back or url_for("projects.project", code=code), within=publish
+    )
+
+
+def with_optimistic_lock(
+    shown: Reversal | Termination | Variation | None,
+    there: Callable[[], Reversal | Termination | Variation | None],
+    do: Callable[[datetime], Any],
+) -> Callable[[datetime], Any]:
+    """Wrap `do` with an optimistic lock so that it acts only on the record `shown` on the page.
+
+    `there` loads the current record. If there is none, `do` runs and reports the error itself.
+    """
+    record_version(shown.id if shown else 0)
+
+    def run_if_unchanged(at: datetime) -> Any:
+        """Run the command, unless the record it applies to was replaced after the page was loaded."""
+        if current := there():
+            require_unchanged(current.id)
+        return do(at)
+
+    return run_if_unchanged
+
+
+def attach_project_file(
+    project: Project, prepared: StoredUpload | None, alt: str, now: datetime, *, public: bool = True
+) -> int | None:
+    """Attach an upload to the project in the current transaction; return its file id, or None without an upload."""
+    if prepared is None:
+        return None
+    return file_actions.attach_file(
+        get_actor(), prepared, project.ref, project.place_id, project.path, alt, now, public=public
+    ).id

@@ -1,0 +1,320 @@
+"""Queries about projects that back hook implementations: interests, council business and unfinished work."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Executable,
+    Select,
+    SQLColumnExpression,
+    and_,
+    exists,
+    func,
+    literal,
+    or_,
+    select,
+    union,
+)
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files.models import File
+from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
+from micro_projects.execution.project.machine import KEPT, MACHINE
+from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.queries import OPEN_PAYMENTS
+from micro_projects.execution.project.rules import ASKS
+from micro_projects.execution.settlement.models import RepairOrder, Termination
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
+from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.voting.rounds.models import RoundProject
+
+
+def interested(project_id: int) -> set[int]:
+    """Return the ids of people with an interest in a project.
+
+    These are its authors, its contractors' representatives and anyone with a stored conflict with the winner.
+    """
+    return set(db.session.scalars(*_select_interested_people(project_id, households=False)))
+
+
+def list_recused_people(project_id: int) -> set[int]:
+    """Return the ids of people recused from a project: those with an interest and the authors' households."""
+    return set(db.session.scalars(*_select_interested_people(project_id, households=True)))
+
+
+def proposers(project: Project) -> set[int]:
+    """Return the ids of a project's authors and their households, whose companies may not be awarded it."""
+    authors = select_authors(project.proposal_id or 0)
+    return set(db.session.scalars(union(authors, select_households(authors))))
+
+
+@built_once
+def _select_interested_people(project_id: int, *, households: bool) -> CompoundSelect[int]:
+    """Build the query for the people with an interest in a project: authors, contractors and those tied to the
+    winner. With `households`, the households of authors and of staff who made a purchase are included.
+    """
+    awardees = (
+        select(Contractor.person_id)
+        .join(Award, Award.contractor_id == Contractor.id)
+        .where(Award.project_id == project_id, Award.cancelled_at.is_(None))
+    )
+    signatories = (
+        select(Contractor.person_id)
+        .join(Contract, Contract.contractor_id == Contractor.id)
+        .where(Contract.project_id == project_id)
+    )
+    repairers = (
+        select(Contractor.person_id)
+        .join(RepairOrder, RepairOrder.contractor_id == Contractor.id)
+        .where(RepairOrder.project_id == project_id)
+    )
+    authors = select_authors(select(Project.proposal_id).where(Project.id == project_id).scalar_subquery())
+    tied = (
+        select(BidderTie.person_id)
+        .join(Procurement, Procurement.id == BidderTie.procurement_id)
+        .join(Award, Award.contractor_id == BidderTie.contractor_id)
+        .where(
+            Procurement.project_id == project_id,
+            Award.project_id == project_id,
+            Award.cancelled_at.is_(None),
+            BidderTie.person_id.is_not(None),
+        )
+    )
+    buyers = signatories.where(Contractor.kind == "staff")
+    return union(
+        authors,
+        awardees,
+        signatories,
+        repairers,
+        tied,
+        *([select_households(authors), select_households(buyers)] if households else []),
+    )
+
+
+def has_interest(person_id: int) -> ColumnElement[bool]:
+    """Return a SQL condition on `Project`: the person is an author, lives with one or has a conflict with its
+    contractor.
+    """
+    # NULL IN (...) would make the negation of this condition unknown for an imported project.
+    return or_(
+        func.coalesce(Project.proposal_id, 0).in_(select_written(person_id)),
+        _has_tie_to_winner(BidderTie.person_id == person_id),
+    )
+
+
+def _has_tie_to_winner(person_filter: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `person_filter` exists
+    with the bidder awarded the outer query's `Project`.
+    """
+    award, invitation = get_alias(Award, "won"), get_alias(Procurement, "invited")
+    return exists().where(
+        award.project_id == Project.id,
+        award.cancelled_at.is_(None),
+        invitation.project_id == Project.id,
+        BidderTie.procurement_id == invitation.id,
+        BidderTie.contractor_id == award.contractor_id,
+        person_filter,
+    )
+
+
+def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Return a SQL condition that a person or their household has an interest in the project `project_id`."""
+    reader = get_alias(Person, "reader")
+    person = select(reader.id).where(reader.id == person_id)
+    household = select_households(person).union(person)
+    contractor_ids = select(Contractor.id).where(Contractor.person_id.in_(household))
+    contractor_conditions = (
+        exists().where(
+            Award.project_id == Project.id,
+            Award.cancelled_at.is_(None),
+            Award.contractor_id.in_(contractor_ids),
+        ),
+        exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(contractor_ids)),
+        exists().where(RepairOrder.project_id == Project.id, RepairOrder.contractor_id.in_(contractor_ids)),
+    )
+    is_involved = or_(
+        Project.proposal_id.in_(select_written(person_id)),
+        _has_tie_to_winner(BidderTie.person_id.in_(household)),
+        *contractor_conditions,
+    )
+    return exists().where(Project.id == project_id, is_involved).correlate_except(Project)
+
+
+def get_contractor_credit_codes(project_id: int) -> set[str]:
+    """Return the credit codes of the companies that hold a project's award or have signed one of its contracts."""
+    awarded = (
+        select(Contractor.credit_code)
+        .join(Award, Award.contractor_id == Contractor.id)
+        .where(Award.project_id == project_id, Award.cancelled_at.is_(None))
+    )
+    signed = (
+        select(Contractor.credit_code)
+        .join(Contract, Contract.contractor_id == Contractor.id)
+        .where(Contract.project_id == project_id)
+    )
+    return set(db.session.scalars(union(awarded, signed)))
+
+
+def owns_file(by: Actor, file: File) -> bool | None:
+    """Return whether `by` represents the contractor whose invoice or evidence this file is; None for other files."""
+    invoice = (
+        select(Contractor.person_id)
+        .join(PaymentRequest, PaymentRequest.invoice_issuer == Contractor.credit_code)
+        .where(PaymentRequest.project_id == file.subject_id, PaymentRequest.file_id == file.id)
+    )
+    evidence = (
+        select(Contractor.person_id)
+        .join(Contract, Contract.contractor_id == Contractor.id)
+        .join(Milestone, Milestone.contract_id == Contract.id)
+        .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
+        .where(EvidenceFile.file_id == file.id)
+    )
+    representative_id = db.session.scalar(union(invoice, evidence))
+    return (
+        None if representative_id is None else representative_id == by.person_id and "contractor" in by.roles
+    )
+
+
+def location(proposal_id: int, version: int) -> str:
+    """Return the location given in a version of a proposal, or an empty string."""
+    proposal_version = db.session.get(ProposalVersion, (proposal_id, version))
+    return proposal_version.location if proposal_version else ""
+
+
+def resolved_cost(proposal_id: int) -> Money | None:
+    """Return a proposal's cost as listed in its latest voting round, or None if it was in none."""
+    query = (
+        select(RoundProject.cost)
+        .where(RoundProject.proposal_id == proposal_id)
+        .order_by(RoundProject.round_id.desc())
+    )
+    return db.session.scalar(query.limit(1))
+
+
+def of_proposal(proposal_id: int) -> Project | None:
+    """Return the project created from a proposal, or None."""
+    return db.session.scalars(*_select_by_proposal(proposal_id)).first()
+
+
+@built_once
+def _select_by_proposal(proposal_id: int) -> Select[Project]:
+    """Build the query for the project created from a proposal."""
+    return select(Project).where(Project.proposal_id == proposal_id)
+
+
+def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
+    """Return (project, variation) for a community's variations that await the council."""
+    return [(row[0], row[1]) for row in db.session.execute(*_select_variations_for_council(place_id))]
+
+
+@built_once
+def _select_variations_for_council(place_id: int) -> Executable:
+    """Build the query for a community's variations awaiting the council's decision, with their projects."""
+    query = (
+        select(Project, Variation)
+        .join(Variation, Variation.project_id == Project.id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(SubjectRow.place_id == place_id, Variation.state == "proposed", Variation.council)
+        .order_by(Variation.id)
+    )
+    return query
+
+
+def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
+    """Return the amount of the variation awaiting the council in each given project, keyed by project id."""
+    query = select(Variation.project_id, Variation.amount).where(
+        Variation.project_id.in_(ids), Variation.state == "proposed", Variation.council
+    )
+    # Descending order makes the earliest variation win in the dict.
+    return {row[0]: row[1] for row in db.session.execute(query.order_by(Variation.id.desc()))}
+
+
+def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
+    """Return (project, termination proposal) for a community's proposed terminations that are ready for a council
+    vote: the contractor responded, its time ran out or there is none.
+    """
+    return [(row[0], row[1]) for row in db.session.execute(*_select_terminations_for_council(place_id, now))]
+
+
+@built_once
+def _select_terminations_for_council(place_id: int, now: datetime) -> Executable:
+    """Build the query for terminations ready for a council vote, once the contractor has had its chance to respond."""
+    query = (
+        select(Project, Termination)
+        .join(Termination, Termination.project_id == Project.id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(
+            SubjectRow.place_id == place_id,
+            Termination.closed_at.is_(None),
+            Termination.contract_id.is_(None),
+            Termination.carried.is_(None),
+            or_(
+                Termination.hear_until.is_(None),
+                Termination.heard_at.is_not(None),
+                Termination.hear_until <= now,
+            ),
+        )
+        .order_by(Termination.id)
+    )
+    return query
+
+
+def is_unfinished(cycle_id: int) -> bool:
+    """Return whether a cycle has an unfinished project, an open payment or a contractor's pending claim or
+    repayment.
+    """
+    return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
+
+
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Return a SQL condition that a cycle has an unfinished project, an open payment, or a contractor's claim or
+    repayment that is pending and not overdue.
+    """
+    # Overdue claims and repayments stay open but no longer hold up the cycle.
+    overdue = exists().where(
+        ProjectTask.project_id == Project.id,
+        ProjectTask.what == "reclaim",
+        ProjectTask.overdue_at.is_not(None),
+    )
+    owes_after_termination = (
+        select(Termination.id)
+        .where(
+            Termination.project_id == Project.id,
+            Termination.reclaim > Money(0),
+            Termination.reclaimed_at.is_(None),
+        )
+        .exists()
+    )
+    owes_after_replacement = (
+        select(AdvanceOwed.contract_id)
+        .where(AdvanceOwed.project_id == Project.id, AdvanceOwed.returned_at.is_(None))
+        .exists()
+    )
+    has_open_claim = exists().where(
+        ProjectTask.project_id == Project.id,
+        ProjectTask.what.in_((*ASKS, "reclaim")),
+        ProjectTask.met_at.is_(None),
+        ProjectTask.overdue_at.is_(None),
+    )
+    has_open_payment = exists().where(
+        PaymentRequest.project_id == Project.id,
+        PaymentRequest.state.in_(OPEN_PAYMENTS),
+        PaymentRequest.kind.not_in(KEPT),
+    )
+    awaits_repayment = and_(or_(owes_after_termination, owes_after_replacement), ~overdue)
+    unfinished = or_(Project.state.not_in(MACHINE.finals), awaits_repayment, has_open_claim, has_open_payment)
+    query = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
+    return query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == Project.KIND, unfinished).exists()

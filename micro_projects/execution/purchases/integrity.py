@@ -1,0 +1,34 @@
+"""Integrity checks of small purchases against invariant 8."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from sqlalchemy import func, select
+
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.models import PurchaseReceipt
+from micro_projects.execution.services_and_goods.rules import may_purchase
+from micro_projects.extensions import db
+from micro_projects.kernel.check_result import Finding
+
+LEDGER = "8 ledger"
+
+
+def check_purchases() -> Iterator[Finding]:
+    """Yield findings for purchases that the rules do not allow and claims that differ from their receipts."""
+    total = select(func.sum(PurchaseReceipt.amount)).where(PurchaseReceipt.payment_id == PaymentRequest.id)
+    query = (
+        select(Project, PaymentRequest, total.scalar_subquery())
+        .join(PaymentRequest, PaymentRequest.project_id == Project.id)
+        .where(Project.purchase != "")
+    )
+    for project, claim, receipts in db.session.execute(query).all():
+        if receipts != claim.amount:
+            yield Finding(LEDGER, f"project {project.code}: payment {claim.number} differs from its receipts")
+        if not may_purchase(project.paperwork, max(project.approved, claim.amount), get_ruleset(project)):
+            yield Finding(
+                LEDGER, f"project {project.code}: its rules do not allow a purchase without quotations"
+            )

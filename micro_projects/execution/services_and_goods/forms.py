@@ -1,0 +1,123 @@
+"""Delivery and acceptance forms for services and goods."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from wtforms import (
+    DateField,
+    FieldList,
+    FormField,
+    HiddenField,
+    IntegerField,
+    StringField,
+    TextAreaField,
+)
+from wtforms.validators import InputRequired, NumberRange
+
+from micro_projects.execution.project.forms import Accept, Deliver
+from micro_projects.execution.services_and_goods.rules import LINE_LABELS, DeliveredItem, Feedback
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    reject_personal_numbers,
+    required,
+)
+
+USUAL_ROWS, MAX_ROWS = 8, 50
+MAX_COUNT = 1_000_000
+
+
+class Row(Form):
+    """A row of a list. A blank row is ignored; any other is validated in full."""
+
+    class Meta(Form.Meta):
+        """The enclosing form carries the CSRF token."""
+
+        csrf = False
+
+    def is_blank(self) -> bool:
+        """Return whether nothing was typed or uploaded."""
+        return not any(
+            field.data or any(isinstance(raw, str) and raw.strip() for raw in field.raw_data or ())
+            for field in self
+            if not isinstance(field, HiddenField)
+        )
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Validate the row unless it is blank."""
+        return self.is_blank() or super().validate(extra_validators)
+
+
+def pad_rows(rows: FieldList) -> None:
+    """Append blank rows: a few, or as many as are allowed if the URL asks for `more`."""
+    while len(rows) < (MAX_ROWS if "more" in request.args else USUAL_ROWS):
+        rows.append_entry()
+
+
+class LineRow(Row):
+    """A session or a delivered item; `DeliverLines` labels it for the project's kind."""
+
+    delivered_on = DateField(validators=[required()])
+    title = StringField(validators=[required(), at_most(80), reject_personal_numbers])
+    quantity = IntegerField(validators=[required(), NumberRange(1, MAX_COUNT)])
+
+
+class DeliverLines(Deliver):
+    """A completed milestone with its sessions or items."""
+
+    lines = FieldList(FormField(LineRow), max_entries=MAX_ROWS)
+
+    def __init__(self, kind: str, **kwargs: Any) -> None:
+        """Build the form for a `service` or for `goods`."""
+        super().__init__(**kwargs)
+        pad_rows(self.lines)
+        self.lines.label.text = _(LINE_LABELS[kind].caption)
+        for row in self.lines:
+            for field in row:
+                field.label.text = _(getattr(LINE_LABELS[kind], field.short_name))
+
+    def read_lines(self) -> list[DeliveredItem]:
+        """Return the rows that were filled in."""
+        return [DeliveredItem(**row.data) for row in self.lines if not row.form.is_blank()]
+
+
+class FeedbackFields(Form):
+    """The participants' feedback on a service."""
+
+    asked = IntegerField(
+        _l("反馈人数"),
+        [required(), NumberRange(1, MAX_COUNT)],
+        description=_l("问了多少位参加者；当场举手或填表都可以。"),
+    )
+    satisfied = IntegerField(_l("满意人数"), [InputRequired(_l("请填写这一项。")), NumberRange(0, MAX_COUNT)])
+
+    def read_feedback(self) -> Feedback:
+        """Return the entered counts."""
+        return Feedback(self.asked.data, self.satisfied.data)
+
+
+class RequestServiceAcceptance(Deliver, FeedbackFields):
+    """A provider's request to accept a service."""
+
+
+class AcceptService(Form):
+    """The acceptance of a service, which has nothing to hand over."""
+
+    reason = TextAreaField(
+        _l("验收意见"),
+        [at_most(500), reject_personal_numbers],
+        description=_l("满意的参加者太少而仍然验收的，必须写明理由。会公开。"),
+    )
+
+
+class AcceptGoods(Accept):
+    """The acceptance of goods and their handover to a custodian."""
+
+    maintainer = StringField(_l("保管单位"), [required(), at_most(80)])
+    signed_by = StringField(
+        _l("保管人"), [required(), at_most(40)], description=_l("移交单上签字的人，不公开。")
+    )

@@ -1,0 +1,30 @@
+"""The sessions held and the goods delivered under a milestone."""
+
+from datetime import date
+
+from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy.orm import Mapped, column_property, mapped_column
+
+from micro_projects.db.triggers import append_only
+from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.extensions import Base
+
+
+class DeliveryLine(Base):
+    """A session with its attendance, or an item with its count. Only a milestone's latest submission counts."""
+
+    __tablename__ = "delivery_line"
+    __table_args__ = (CheckConstraint("quantity > 0", name="quantity"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
+    evidence_id: Mapped[int] = mapped_column(ForeignKey("evidence.id"))
+    delivered_on: Mapped[date]
+    title: Mapped[str] = mapped_column()
+    quantity: Mapped[int]
+    title_told: Mapped[str] = column_property(
+        redacted_columns.redact_column(title, "project", project_id, "project.delivered", "said")
+    )
+
+
+append_only("delivery_line")

@@ -1,0 +1,43 @@
+"""The public delivery record: sessions or goods, feedback, receipts and documents entered from paper."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import render_template
+
+from micro_projects.community.files.rules import READERS
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.project import page_queries
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.providers import queries as provider_queries
+from micro_projects.execution.providers.rules import PAPERS
+from micro_projects.execution.services_and_goods import queries, rules
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor_or_none
+
+
+@bp.get("/projects/<code>/delivery")
+@allow("project.read")
+def show_delivery(code: str) -> str:
+    """Show what was delivered, and the documents behind it."""
+    page, by = page_queries.load_project_page(code), get_actor_or_none()
+    return render_template(
+        "execution/services_and_goods/delivery.html",
+        whole=page,
+        project=page.project,
+        papers=provider_queries.list_papers(page.project.id),
+        paper_names=PAPERS,
+        may_open=by is not None and by.holds(READERS, page.project.path),
+    )
+
+
+@bp.app_template_global()
+def load_delivery(project: Project) -> dict[str, Any] | None:
+    """Return the lines and photos of a service or goods for the pages that check them; None for works."""
+    contract = project_queries.newest_contract(project.id) if project.paperwork != "works" else None
+    if contract is None:
+        return None
+    labels = rules.LINE_LABELS[project.paperwork]
+    return {"labels": labels, "lines": queries.list_lines(contract), "photos": queries.list_photos(contract)}

@@ -1,0 +1,293 @@
+"""Views for settlement (X9), termination, contractor replacement and the warranty (X11)."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import redirect, render_template, url_for
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
+
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.project import hook_queries, page_queries, parties, queries
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.form_handling import handle_project_form, with_optimistic_lock
+from micro_projects.execution.project.forms import Confirm
+from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement import actions as settlement_actions
+from micro_projects.execution.settlement import forms as settlement_forms
+from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement import rules as settlement_rules
+from micro_projects.execution.settlement.models import Termination
+from micro_projects.execution.settlement.page import account_of, describe_conditions
+from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.warranty import actions
+from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+
+
+@bp.route("/projects/<code>/settle", methods=["GET", "POST"])
+@allow("project.settle")
+def settle(code: str) -> Any:
+    """Show and handle the form with which finance closes a project's final account."""
+    page, form = page_queries.load_project_page(code), settlement_forms.Settle()
+    if page.project.purchase:
+        return redirect(url_for("projects.settle_purchase", code=code), 303)
+    account, draft = account_of(page, now()), settlement_queries.draft(page.project.id)
+    return handle_project_form(
+        page.project,
+        "project.settle",
+        form,
+        lambda at: settlement_actions.settle(get_actor(), page.project, form.text.data or "", at),
+        title=_("办理决算"),
+        step="settle",
+        template="execution/settle.html",
+        whole=page,
+        sums=account,
+        conditions=describe_conditions(page.project, account, draft, now()),
+    )
+
+
+@bp.route("/projects/<code>/termination", methods=["GET", "POST"])
+@allow("project.propose_termination")
+def propose_termination(code: str) -> Any:
+    """Show and handle the form for proposing a project's termination to the council."""
+    project, form = queries.project(code), settlement_forms.Terminate()
+    return handle_project_form(
+        project,
+        "project.propose_termination",
+        form,
+        lambda at: termination_actions.propose_termination(
+            get_actor(), project, form.reason.data or "", form.fault.data, at
+        ),
+        title=_("提请终止"),
+        step="terminate",
+        lede=_("承接单位先说明情况，再列入议事会议程；议事会通过、街道确认后项目才终止。"),
+        label=_("提请并公开理由"),
+    )
+
+
+@bp.route("/projects/<code>/termination/side", methods=["GET", "POST"])
+@allow("project.say_its_side")
+def say_its_side(code: str) -> Any:
+    """Show and handle the contractor's response to a proposed termination or replacement."""
+    project, form = queries.project(code), settlement_forms.ContractorResponseForm()
+    termination = queries.termination(project.id)
+    return handle_project_form(
+        project,
+        "project.say_its_side",
+        form,
+        with_optimistic_lock(
+            termination,
+            lambda: queries.termination(project.id),
+            lambda at: termination_actions.record_contractor_response(
+                get_actor(), project, form.text.data or "", at
+            ),
+        ),
+        title=_("说明情况"),
+        step="terminate",
+        lede=_("有人提请更换承接单位。您的说明和提请的理由一起交给财务，由它决定；已经核实的工作照付。")
+        if termination and termination.contract_id
+        else _("有人提请终止这个项目。您的说明和提请的理由一起交给议事会。"),
+        ending=termination,
+        faults=settlement_rules.FAULTS,
+        template="execution/termination.html",
+        label=_("提交并公开"),
+    )
+
+
+@bp.route("/projects/<code>/replace", methods=["GET", "POST"])
+@allow("project.propose_replacement")
+def propose_replacement(code: str) -> Any:
+    """Show and handle the officer's form for proposing to replace the contractor."""
+    project, form = queries.project(code), settlement_forms.Replace()
+    return handle_project_form(
+        project,
+        "project.propose_replacement",
+        form,
+        lambda at: replacement_actions.propose_replacement(
+            get_actor(), project, form.reason.data or "", form.fault.data, at
+        ),
+        title=_("提请更换承接单位"),
+        step="replace",
+        lede=_("承接单位先说明情况，再由财务决定。已核实的工作照付，没有用完的钱留在项目里。"),
+        label=_("提请并公开理由"),
+    )
+
+
+@bp.route("/projects/<code>/replace/decision", methods=["GET", "POST"])
+@allow("project.replace")
+def replace(code: str) -> Any:
+    """Show and handle the form in which finance approves or rejects replacing the contractor."""
+    project, form = queries.project(code), settlement_forms.DecideReplacement()
+    termination = queries.termination(project.id)
+    record_version(_build_form_version(termination))
+    lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
+    if not MACHINE.can(project.state, "replace"):
+        lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
+        form.replace.choices = [SelectChoice("no", _("不更换：合同继续"))]
+
+    def decide_replacement(at: datetime) -> None:
+        """Replace or keep the contractor, unless the proposal changed after the page was loaded."""
+        require_unchanged(_build_form_version(queries.termination(project.id)))
+        if form.replace.data == "yes":
+            replacement_actions.replace(get_actor(), project, at)
+        else:
+            replacement_actions.keep_contractor(get_actor(), project, form.reason.data or "", at)
+
+    return handle_project_form(
+        project,
+        "project.replace",
+        form,
+        decide_replacement,
+        title=_("要不要更换承接单位"),
+        step="" if parties.is_being_replaced(termination) else "replace",
+        template="execution/termination.html",
+        ending=termination,
+        faults=settlement_rules.FAULTS,
+        lede=lede,
+        label=_("决定并公开"),
+    )
+
+
+def _build_form_version(termination: Termination | None) -> str:
+    """Return a version string for detecting a stale form: the termination proposal's id and whether the contractor
+    has responded; "" if there is none.
+    """
+    return f"{termination.id} {termination.heard_at is not None}" if termination else ""
+
+
+@bp.route("/projects/<code>/terminate", methods=["GET", "POST"])
+@allow("project.terminate")
+def terminate(code: str) -> Any:
+    """Show and handle the officer's confirmation of a termination that the council carried."""
+    project, form = queries.project(code), Confirm()
+    return handle_project_form(
+        project,
+        "project.terminate",
+        form,
+        lambda at: termination_actions.terminate(get_actor(), project, at),
+        title=_("确认终止"),
+        step="terminate",
+        lede=_("已核实的工作须先付清；没有挣得的预付款要收回，余款退回出钱的各方。"),
+        label=_("确认终止"),
+    )
+
+
+@bp.route("/projects/<code>/reclaim", methods=["GET", "POST"])
+@allow("project.record_reclaim")
+def record_reclaim(code: str) -> Any:
+    """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
+    project, form = queries.project(code), settlement_forms.RepaidAdvanceForm()
+    owed = _describe_advances_owed(project)
+    record_version(str(list(owed)))
+    form.contract.choices = [SelectChoice(key, label) for key, label in owed.items()]
+    lede = _("款项到账后登记，立即退回出钱的各方并公开。")
+    if len(owed) < 2:
+        del form.contract
+    if len(owed) == 1:
+        lede = _("%(advance)s到账后登记，立即退回出钱的各方并公开。", advance=next(iter(owed.values())))
+
+    def record_repayment(at: datetime) -> None:
+        """Record the repayment of an advance, unless the advances owed changed after the page was loaded."""
+        require_unchanged(str(list(_describe_advances_owed(project))))
+        contract_id = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
+        if payment_queries.advance_owed(project.id, contract_id):
+            advance_actions.record_advance(get_actor(), project, at, contract_id)
+        else:
+            termination_actions.record_reclaim(get_actor(), project, at)
+
+    return handle_project_form(
+        project,
+        "project.record_reclaim",
+        form,
+        record_repayment,
+        title=_("登记收回的预付款"),
+        states=() if owed else ("terminated",),
+        lede=_("%(lede)s银行把原来那笔付款退回来的，不在这里登记，请冲回那笔付款。", lede=lede),
+        label=_("已到账"),
+    )
+
+
+def _describe_advances_owed(project: Project) -> dict[int, str]:
+    """Return a description of each advance still to be repaid, keyed by contract id."""
+    owed = {}
+    for contract in queries.contracts(project.id):
+        if amount := advance_actions.owed_back(project, contract):
+            contractor_name = db.session.get_one(Contractor, contract.contractor_id).name
+            owed[contract.id] = _(
+                "%(firm)s的%(amount)s（合同%(number)s）",
+                firm=contractor_name,
+                amount=amount,
+                number=contract.number,
+            )
+    return owed
+
+
+@bp.get("/projects/<code>/warranty")
+@allow("project.read")
+def warranty(code: str) -> Any:
+    """Show a project's warranty page: end date, open defects, repair orders and the retention."""
+    page, by = page_queries.load_project_page(code), get_actor_or_none()
+    project, ruleset = page.project, get_ruleset(page.project)
+    repairs = warranty_queries.repair_orders(project.id)
+    statuses = warranty_queries.repair_statuses(project.id, now()) if repairs else {}
+    return render_template(
+        "execution/warranty.html",
+        whole=page,
+        project=project,
+        pack=ruleset,
+        today=now().astimezone(ZONE).date(),
+        defects=warranty_queries.defects(project, ruleset.defect_days),
+        mendings=repairs,
+        stands=statuses,
+        given={row.defect_id: contractor.name for row, contractor in repairs if not statuses[row.id].lapsed},
+        may=lambda name: may(by, name, project.place_id, project.path),
+    )
+
+
+@bp.route("/projects/<code>/warranty/mend", methods=["GET", "POST"])
+@allow("project.order_mending")
+def order_mending(code: str) -> Any:
+    """Show and handle the form for ordering another company to repair an overdue defect."""
+    project, form = queries.project(code), settlement_forms.RepairOrderForm()
+    open_defects = warranty_queries.defects(project, get_ruleset(project).defect_days)
+    proposer_ids = hook_queries.proposers(project)
+    contractors = [
+        contractor
+        for contractor in warranty_queries.eligible_repairers(project.id)
+        if contractor.person_id not in proposer_ids
+    ]
+    form.defect.choices = [
+        SelectChoice(open_defect.defect.id, open_defect.defect.title)
+        for open_defect in open_defects
+        if open_defect.mend_until
+    ]
+    form.firm.choices = [SelectChoice(contractor.id, contractor.name) for contractor in contractors]
+
+    def order_repair(at: Any) -> None:
+        """Order the repair of the defect from the selected contractor."""
+        contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
+        amount, reason = form.amount.data or ZERO, form.reason.data or ""
+        actions.order_repair(get_actor(), project, form.defect.data, contractor, amount, reason, at)
+
+    return handle_project_form(
+        project,
+        "project.order_mending",
+        form,
+        order_repair,
+        title=_("交给别的单位代修"),
+        lede=_("承接单位过了期限还没修好的，可以代修，费用从质保金支付；剩下的质保期满后照样退还。"),
+        label=_("决定代修并公开"),
+        back=url_for("projects.warranty", code=code),
+    )

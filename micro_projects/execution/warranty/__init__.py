@@ -1,0 +1,1 @@
+"""The warranty period: defects, repairs and the release of retention (X11)."""

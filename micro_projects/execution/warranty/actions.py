@@ -1,0 +1,178 @@
+"""Commands for the warranty (X11): repairs by another company paid from the retention, and its release."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.suspension_actions import suspend
+from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
+from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.procurement.actions import require_not_suspended
+from micro_projects.execution.procurement.opening_actions import tie_facts
+from micro_projects.execution.project import award_queries, hook_queries, queries, refusals, task_actions
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosure_actions import disclose
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.notifications import (
+    MAY_ASK_RETENTION,
+    MENDED_BY_OTHERS,
+    MENDING_LAPSED,
+    TO_MEND,
+    url,
+)
+from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+ORDERED = N_(
+    "项目%(code)s“%(title)s”：承接单位没有按期修好“%(defect)s”，改由%(firm)s代修，费用最多%(amount)s，从质保金支付。"
+    "理由：%(reason)s"
+)
+
+NO_DEFECT = Refusal(
+    "no_such_defect",
+    N_("没有这件还没办完的缺陷。"),
+    N_("请从质保页的清单里选；已经修好的不用代修。"),
+    422,
+)
+STILL_TIME = Refusal(
+    "contractor_has_time",
+    N_("承接单位在%(at)s前还可以自己修好，现在不能交给别的单位。"),
+    N_("请先催承接单位；过了期限还没修好再办。"),
+)
+SAID_TO_BE_MENDED = Refusal(
+    "said_to_be_mended",
+    N_("承接单位说已经修好，正在等反映人确认，不能交给别的单位。"),
+    N_("反映人说没有修好的，会重新计算期限；到期还没修好再办。"),
+)
+TIED = Refusal(
+    "mending_tied",
+    N_("您与这家单位有关联，不能由您把代修交给它。"),
+    N_("请由另一位街道专员办理，或改选其他单位。"),
+    403,
+)
+OWN_FIRM = Refusal(
+    "mending_own_firm", N_("代修要交给另一家单位，不能是原来的承接单位。"), N_("请选另一家。"), 422
+)
+OF_AUTHOR = Refusal(
+    "own_proposal", N_("这家单位的经办人是提案人或其同户家人，不能由它代修。"), N_("请选另一家。"), 403
+)
+OVER_RETENTION = Refusal(
+    "over_retention",
+    N_("质保金只剩%(left)s可以用，不够%(amount)s。"),
+    N_("请把费用改到%(left)s以内；不够的部分由街道向承接单位另行追偿。"),
+    422,
+)
+ORDERED_ALREADY = Refusal(
+    "mending_ordered", N_("这件缺陷已经交给别的单位代修。"), N_("代修的单位和费用见质保页。")
+)
+
+
+def order_repair(
+    by: Actor, project: Project, defect_id: int, firm: Contractor, amount: Money, reason: str, now: datetime
+) -> RepairOrder:
+    """Order another company to repair an overdue defect, paid from the retention, and return the order.
+
+    Payment follows the usual three-person process. The original contractor is put up for suspension. Raises
+    `Refused` if it still has time, the company is ineligible or the retention is insufficient.
+    """
+    permit(by, "project.order_mending", project.place_id, project.path)
+    require(reason.strip(), refusals.REASON_NEEDED)
+    require(amount > ZERO, NOTHING_TO_MOVE)
+    days = get_ruleset(project).defect_days
+    open_defects = {
+        open_defect.defect.id: open_defect for open_defect in warranty_queries.defects(project, days)
+    }
+    defect, mend_until = require_found(open_defects.get(defect_id), NO_DEFECT)
+    require(not defect.mended, SAID_TO_BE_MENDED)
+    mend_until = require_found(mend_until, NO_DEFECT)
+    require(now >= mend_until, STILL_TIME, at=mend_until)
+    contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    require(firm.id != contract.contractor_id, OWN_FIRM)
+    require(firm.person_id not in hook_queries.proposers(project), OF_AUTHOR)
+    require_not_suspended(firm, now)
+    ties = conflict_queries.with_overseers(project, firm, now)
+    require(by.id not in {tie.person for tie in ties}, TIED)
+    require(defect.id not in warranty_queries.defects_under_repair(project.id, now), ORDERED_ALREADY)
+    retention_left = warranty_queries.retention_requestable(contract, now)
+    require(amount <= retention_left, OVER_RETENTION, left=retention_left, amount=amount)
+    row = RepairOrder(
+        project_id=project.id,
+        defect_id=defect.id,
+        contractor_id=firm.id,
+        amount=amount,
+        reason=reason,
+        by_id=by.id,
+        at=now,
+    )
+    db.session.add(row)
+    db.session.flush()
+    audit_trail.write_audit_entry(
+        by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen
+    )
+    task_actions.open_task(
+        project, "mend", "contractor", now, due=place_queries.due_after(now, days), ref_id=row.id
+    )
+    page = f"{url(project)}/warranty"
+    original_representative = award_queries.get_representative_id(contract.contractor_id)
+    inbox.send_notification(
+        [firm.person_id], build_message(TO_MEND, title=project.title, amount=amount), page, now, at_once=True
+    )
+    inbox.send_notification(
+        [original_representative],
+        build_message(MENDED_BY_OTHERS, title=project.title, amount=amount),
+        page,
+        now,
+    )
+    message = build_message(
+        ORDERED,
+        code=project.code,
+        title=project.title,
+        defect=defect.title,
+        firm=firm.name,
+        amount=amount,
+        reason=reason,
+    )
+    facts = {
+        "amount": amount.fen,
+        "contractor": {"credit_code": firm.credit_code, "name": firm.name},
+        "defect": defect.title,
+        "reason": reason,
+        **({"tied": tie_facts(ties, [firm])} if ties else {}),
+    }
+    disclose(project, "mending", message, now, facts)
+    suspend(by, project, "defect", reason, now, known_at=defect.reported_at)
+    return row
+
+
+def lapse_repair_order(by: Actor, project: Project, mending: RepairOrder, now: datetime) -> None:
+    """Let a repair order lapse because payment was not requested in time: close its task and notify the company."""
+    permit(by, "project.lapse_mending", project.place_id, project.path)
+    if not task_actions.is_open(project, "mend", mending.id):
+        return
+    audit_trail.write_audit_entry(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
+    task_actions.complete_task(project, "mend", now, mending.id)
+    message = build_message(MENDING_LAPSED, title=project.title, days=warranty_queries.ASKED_WITHIN.days)
+    inbox.send_notification(
+        [award_queries.get_representative_id(mending.contractor_id)], message, f"{url(project)}/warranty", now
+    )
+
+
+def notify_retention_due(by: Actor, project: Project, now: datetime) -> None:
+    """Notify each contractor that the warranty has ended and how much retention it may request."""
+    permit(by, "project.tell_retention", project.place_id, project.path)
+    audit_trail.write_audit_entry(by, "project.tell_retention", project.ref, now)
+    for contract in queries.contracts(project.id):
+        if (retention_left := warranty_queries.retention_requestable(contract, now)) > ZERO:
+            message = build_message(MAY_ASK_RETENTION, title=project.title, amount=retention_left)
+            representative_id = award_queries.get_representative_id(contract.contractor_id)
+            inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)

@@ -1,0 +1,54 @@
+"""Health checks that a district exists and has an administrator and holiday data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from micro_projects.community.people import office_queries
+from micro_projects.community.people.rules import first_day_unheld
+from micro_projects.kernel.check_result import Finding
+from micro_projects.onboarding import queries
+from micro_projects.web.context import now
+from micro_projects.web.formatting import ZONE
+
+UNFOUNDED = "there is no district yet: run micro-projects found FILE.xlsx, or open /start"
+HOLIDAYS_MISSING = (
+    "the calendar lacks the holidays of {year}: periods run through them. Paste the State Council's notice, due in "
+    "November of the year before, at /people/holidays, or run micro-projects calendar import FILE"
+)
+LAST_ADMINISTRATOR = (
+    "from {day} the district has no administrator: register a new term or a successor at /people"
+)
+NO_ADMINISTRATOR = (
+    "the district has no administrator: appoint one with micro-projects people import FILE. Name the former one by "
+    "identity number or telephone, without the account, which they keep; or anybody with a new account"
+)
+
+
+def check_district_exists() -> Iterator[Finding]:
+    """Yield a finding if there is no district, which may mean the wrong database is configured."""
+    if not queries.is_founded():
+        yield Finding("founded", UNFOUNDED)
+
+
+def holidays() -> Iterator[Finding]:
+    """Yield a finding for each year whose holidays are missing, since notice periods would count them as working
+    days.
+    """
+    for year in queries.holidays_missing(now()) if queries.is_founded() else ():
+        yield Finding("holidays", HOLIDAYS_MISSING.format(year=year))
+
+
+def administrator() -> Iterator[Finding]:
+    """Yield a finding if the district has, or will soon have, no administrator.
+
+    Roles can then be granted only from the CLI.
+    """
+    terms, today = office_queries.administrators_terms(), now().astimezone(ZONE).date()
+    if terms and (day := first_day_unheld(terms, today)):
+        yield Finding(
+            "administrator", NO_ADMINISTRATOR if day == today else LAST_ADMINISTRATOR.format(day=day)
+        )
+
+
+CHECKS = (check_district_exists, holidays, administrator)

@@ -1,0 +1,67 @@
+"""An administrator's setup tasks, in order: holidays, accounts, rolls and first cycles."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.places.queries import get_sole_community_code
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tasks import TaskItem
+from micro_projects.onboarding import queries, rules
+from micro_projects.onboarding.queries import CommunitySetupStatus
+
+HOLIDAYS = N_("导入%(year)s年的放假安排：现在的工作日历是暂定的")
+ACCOUNTS = N_("%(count)s位任职的人还没有账号：发给他们激活码，或者打印激活单")
+ROLL = N_("导入%(place)s的居民名册")
+INVITE = N_("给%(place)s的居民发邀请码")
+CYCLE = N_("%(place)s还没有年度：请召集人或者社区工作者规划第一个")
+OTHERS = N_("另有%(count)s个社区也还没有")
+
+
+def items(actor: Actor, now: datetime) -> list[TaskItem]:
+    """Return an administrator's outstanding setup tasks; empty for anyone else."""
+    top_path = min(
+        (holding.path for holding in actor.holdings if holding.role == "admin"), key=len, default=""
+    )
+    if not top_path:
+        return []
+    code = top_path.rstrip("/").rpartition("/")[2]
+    tasks = []
+    # only district administrators manage the calendar
+    for year in queries.holidays_missing(now) if top_path == f"{code}/" else ():
+        tasks.append(TaskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
+    if waiting_count := activation_queries.officials_without_code(top_path, now):
+        tasks.append(TaskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting_count)}))
+    communities = queries.list_setup_statuses(top_path)
+    admission_task = (
+        (INVITE, "people.show_invitations") if get_sole_community_code() else (ROLL, "people.import_roll")
+    )
+    tasks += _build_community_tasks(
+        *admission_task, (community for community in communities if not community.roll)
+    )
+    tasks += _build_community_tasks(
+        CYCLE,
+        "front.community",
+        (community for community in communities if community.roll and not community.cycle),
+    )
+    return tasks
+
+
+def _build_community_tasks(
+    label: str, endpoint: str, communities: Iterable[CommunitySetupStatus]
+) -> list[TaskItem]:
+    """Return a setup task list item with the text `label` for each of the first five communities, plus one that
+    counts the rest.
+    """
+    all_communities = list(communities)
+    tasks = [
+        TaskItem(label, endpoint, {"place": community.code}, None, {"place": community.name})
+        for community in all_communities[: rules.SHOWN]
+    ]
+    hidden_count = len(all_communities) - rules.SHOWN
+    if hidden_count > 0:
+        tasks.append(TaskItem(OTHERS, "people.administration", {}, None, {"count": str(hidden_count)}))
+    return tasks

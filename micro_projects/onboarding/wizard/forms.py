@@ -1,0 +1,198 @@
+"""Forms of the setup wizard and of a community's settings."""
+
+from __future__ import annotations
+
+import re
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from wtforms import (
+    BooleanField,
+    Field,
+    PasswordField,
+    RadioField,
+    SelectMultipleField,
+    StringField,
+    TelField,
+    TextAreaField,
+)
+from wtforms.fields import SelectChoice
+from wtforms.validators import Regexp
+from wtforms.widgets import CheckboxInput, ListWidget
+
+from micro_projects.community.people.matching import bare
+from micro_projects.community.places.features import FEATURES
+from micro_projects.cycles.presets import PRESETS, build_ruleset
+from micro_projects.cycles.ruleset import validation
+from micro_projects.onboarding.wizard import rules
+from micro_projects.onboarding.wizard.rules import DUTIES, Member
+from micro_projects.tables import cell_types
+from micro_projects.tables.columns import CellError, ColumnFormat
+from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, require_choice, required
+from micro_projects.web.import_feedback import CellValidator
+
+_AREA_NAME = re.compile(r"[^\W_][\w ·（）()\-#']{0,39}$")
+_PHONE = re.compile(r"(?<![\d-])(?:1\d\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}-?\d{7,8})(?!\d)")
+_SEPARATOR = re.compile(r"\s*[,，;；]\s*|\s+(?=\d)|(?<=[^\x00-\xff]{2})\s+")
+"""Ends a name: punctuation, or a space that is not inside a name such as "Li Ming" or "李 明"."""
+
+
+def _build_features_field() -> SelectMultipleField:
+    """Return the tick boxes for optional features."""
+    return SelectMultipleField(
+        _l("还要使用的功能"),
+        choices=[SelectChoice(code, _l(label)) for code, label in FEATURES.items()],
+        description=_l("没有勾选的不出现在菜单里，以后可以在“社区设置”里更改。"),
+        widget=ListWidget(prefix_label=False),
+        option_widget=CheckboxInput(),
+    )
+
+
+class CommunityStep(Form):
+    """Step 1: name, budget and preset."""
+
+    name = StringField(
+        _l("社区或小区名称"),
+        [required(), at_most(40), Regexp(_AREA_NAME, message=_l("名称里请不要用特殊符号。"))],
+    )
+    budget = MoneyField(
+        _l("一年的资金"), [required()], description=_l("例如：20万。议事会通过年度计划前还可以改。")
+    )
+    preset = RadioField(
+        _l("议事规则"),
+        [require_choice()],
+        choices=lambda: [
+            SelectChoice(code, _(option.label) + _("：") + _(option.description))
+            for code, option in PRESETS.items()
+        ],
+        default="standalone",
+        description=_l("独立使用的，由议事会自己推选审批人和复核人；另外两种由街道审批、区里复核。"),
+    )
+    features = _build_features_field()
+
+    def validate_budget(self, field: Field) -> None:
+        """Reject a budget with which no cycle could be planned."""
+        if validation.faults(build_ruleset(budget=field.data)):
+            raise ValidationError(_("金额太小或太大，请核对；单位是元。"))
+
+
+def _check_separation(form: PeopleStep, field: Field) -> None:
+    """Reject a duty whose holder already has one that must check it."""
+    if other := rules.find_clash(field.name, form.read_holders()):
+        raise ValidationError(
+            _("%(name)s已经担任“%(duty)s”，这一项请换一个人。", name=field.data, duty=_(DUTIES[other].label))
+        )
+
+
+def _build_duty_field(role: str) -> StringField:
+    """Return the field for the name of a duty's holder."""
+    checks = [required(), at_most(40), CellValidator(cell_types.NAME), _check_separation]
+    return StringField(_l(DUTIES[role].label), checks, description=_l(DUTIES[role].description))
+
+
+def _parse_member(line: str) -> Member:
+    """Parse "name [phone] [household]". Raises `ValueError` or `CellError` if the line is something else."""
+    phone = _PHONE.search(line)
+    name, *rest = filter(None, _SEPARATOR.split(_PHONE.sub(",", line, count=1)))
+    household, column_format = "".join(rest), ColumnFormat("", typed=True)
+    # Without a digit it is probably a second name; with many, a mistyped phone number.
+    if household and (
+        len(household) > 30 or not re.search(r"\d", household) or re.search(r"\d{7}", household)
+    ):
+        raise ValueError(line)
+    return Member(
+        cell_types.NAME.read(name, column_format),
+        cell_types.PHONE.read(phone[0], column_format) if phone else "",
+        cell_types.HOUSEHOLD.read(household, column_format) if household else "",
+    )
+
+
+class PeopleStep(Form):
+    """Step 2: the council's members and the holder of each duty."""
+
+    members = TextAreaField(
+        _l("议事会成员"),
+        [required(), at_most(6000)],
+        description=_l(
+            "一行一位，例如：陈一 13800000002 3栋201。手机和房号可以不写；写了房号的，同时列入居民名册。"
+        ),
+    )
+    admin = _build_duty_field("admin")
+    moderator = _build_duty_field("moderator")
+    worker = _build_duty_field("worker")
+    officer = _build_duty_field("officer")
+    district = _build_duty_field("district")
+    finance = _build_duty_field("finance")
+    affairs = _build_duty_field("affairs")
+    auditor = _build_duty_field("auditor")
+
+    def read_holders(self) -> dict[str, str]:
+        """Return the name given for each duty."""
+        return {role: self[role].data or "" for role in DUTIES}
+
+    def read_members(self) -> list[Member]:
+        """Return the members. Raises `ValidationError` for the first line that is unclear or repeats a name."""
+        members: dict[str, Member] = {}
+        for number, line in enumerate(self.members.data.splitlines(), 1):
+            if not line.strip():
+                continue
+            try:
+                member = _parse_member(line)
+            except (ValueError, CellError):
+                raise ValidationError(
+                    _("第%(n)d行无法识别。请一行写一位，先写姓名，并核对手机号。", n=number)
+                ) from None
+            if members.setdefault(bare(member.name), member) is not member:
+                raise ValidationError(
+                    _("第%(n)d行的姓名重复了。确是同名的两个人，请在建好以后再登记第二位。", n=number)
+                )
+        return list(members.values())
+
+    def validate_members(self, _field: Field) -> None:
+        """Require a workable number of members."""
+        if not rules.FEWEST_MEMBERS <= len(self.read_members()) <= rules.MOST_MEMBERS:
+            raise ValidationError(
+                _(
+                    "请填写%(least)d到%(most)d位成员，一行一位。",
+                    least=rules.FEWEST_MEMBERS,
+                    most=rules.MOST_MEMBERS,
+                )
+            )
+
+
+class AccountStep(Form):
+    """Step 3: the administrator's login and password."""
+
+    login = StringField(
+        _l("账号"), [required(), at_most(80)], default="admin", render_kw={"autocomplete": "username"}
+    )
+    password = PasswordField(
+        _l("密码（至少 12 个字）"), [required(), at_most(256)], render_kw={"autocomplete": "new-password"}
+    )
+
+
+class SettingsForm(Form):
+    """A community's features, admission of residents, contact details and further grids."""
+
+    features = _build_features_field()
+    needs_id_number = BooleanField(
+        _l("居民登记时要填证件号码"),
+        description=_l(
+            "不勾选的，居民凭邀请码加入，或者由工作人员确认；是否成年、是否重复登记，要靠工作人员核实。"
+        ),
+    )
+    address = StringField(_l("服务窗口的地址"), [at_most(100)])
+    phone = TelField(_l("服务窗口的电话"), [at_most(40), CellValidator(cell_types.PHONE)])
+    grids = TextAreaField(_l("添加网格"), [at_most(1000)], description=_l("一行一个，例如：第1网格。"))
+
+    def read_grids(self) -> list[str]:
+        """Return the distinct names of the grids to add."""
+        return list(dict.fromkeys(filter(None, map(str.strip, (self.grids.data or "").splitlines()))))
+
+    def validate_grids(self, _field: Field) -> None:
+        """Reject names that no area could have."""
+        for name in self.read_grids():
+            if not _AREA_NAME.match(name):
+                raise ValidationError(
+                    _("辖区名称太长，或者有名称里不会有的符号：%(place)s。", place=name[:40])
+                )

@@ -1,0 +1,77 @@
+"""Context for the base template: navigation, language and print size."""
+
+from __future__ import annotations
+
+import hmac
+from typing import Any
+
+from flask import current_app, request
+
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import is_rehearsal
+from micro_projects.portal import current_community, menu
+from micro_projects.portal.links import link
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.security import if_a_page, referring_path, same_site
+
+SERVING = frozenset({"worker"})
+"""Roles that staff the assisted-service counter, unless held at grid level. Other users get the help page."""
+SIZE_COOKIE = "size"
+_COMMUNITY_DEPTH = 3
+"""The number of segments in a community's path: district, subdistrict, community."""
+
+
+def frame() -> dict[str, Any]:
+    """Return the base template's context. It needs only the current user and the cached communities."""
+    actor, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
+    place = current_community.find_current(actor)
+    return {
+        "my_community": place,
+        "uses_feature": lambda feature: place is None or place.uses(feature),
+        "nav": menu.build_links(menu.SECTIONS, place),
+        "nav_more": menu.build_links(menu.COMMUNITY_PAGES, place),
+        "nav_staff": menu.build_staff_links(actor, place),
+        "back_link": _find_back_url(),
+        "whose": _build_draft_owner_token(actor) if actor else "",
+        "lang": language(),
+        "large_print": request.cookies.get(SIZE_COOKIE) == "large",
+        "demo": settings.demo,
+        "rehearsal_time": now() if is_rehearsal(current_app.extensions["clock"]) else None,
+        "base_url": settings.base_url,
+        "settings_url": url_for("front.preferences"),
+        "sign_in_url": url_for("people.sign_in", next=_get_return_url()),
+        "account_url": url_for("people.account"),
+        "help_url": url_for("front.help_page"),
+        "log_url": link("notices.logs"),
+        "open_data_url": link("open_data.index"),
+    }
+
+
+def _build_draft_owner_token(actor: Actor) -> str:
+    """Return an opaque per-user token that separates users' drafts in browser storage."""
+    return hmac.digest(str(current_app.secret_key).encode(), f"draft {actor.id}".encode(), "sha256").hex()[
+        :12
+    ]
+
+
+def own_community(who: Actor) -> str:
+    """Return the code of the user's community, from the roll or else a role held there; empty if there is none."""
+    paths = [roll.path for roll in who.rolls] + [holding.path for holding in who.holdings]
+    split_paths = (path.strip("/").split("/") for path in paths)
+    return next((parts[_COMMUNITY_DEPTH - 1] for parts in split_paths if len(parts) == _COMMUNITY_DEPTH), "")
+
+
+def _find_back_url() -> str:
+    """Return where 长辈版's back button leads without JavaScript: the previous page, otherwise the home page."""
+    previous = (
+        if_a_page(same_site(referring_path(), "/")) if request.cookies.get(SIZE_COOKIE) == "large" else ""
+    )
+    return previous if previous and previous != _get_return_url() else current_app.url_for("front.home")
+
+
+def _get_return_url() -> str:
+    """Return the URL to come back to after signing in: the current GET page, otherwise the home page."""
+    if request.method == "GET" and request.endpoint != "people.sign_in":
+        return request.full_path.rstrip("?")
+    return current_app.url_for("front.home")

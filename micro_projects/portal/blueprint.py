@@ -1,0 +1,10 @@
+"""The package's blueprint. Routes are in the ``*views.py`` modules."""
+
+from flask import Blueprint
+
+from micro_projects.portal.current_community import remember_visit
+from micro_projects.portal.place_names import translate_place_name
+
+bp = Blueprint("front", __name__)
+bp.add_app_template_filter(translate_place_name)
+bp.after_app_request(remember_visit)

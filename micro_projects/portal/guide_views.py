@@ -1,0 +1,53 @@
+"""The guides for office holders, rendered from the manual's own pages in ``docs/guides``."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from flask import Response, render_template, send_from_directory
+from markupsafe import Markup
+
+from micro_projects import paths
+from micro_projects.kernel.refusal import N_
+from micro_projects.portal.blueprint import bp
+from micro_projects.web.access import allow
+from micro_projects.web.i18n.locale import language
+
+GUIDES = {
+    "moderator": N_("议事会召集人指南"),
+    "staff": N_("社区工作者指南"),
+    "auditor": N_("审计员指南"),
+    "officer": N_("专员和财务指南"),
+}
+"""Titles by file name. Each guide has an English and a Chinese page, which start their text at the first ``##``."""
+FOLDER = paths.top() / "docs" / "guides"
+MANUAL_LINK = re.compile(r"\[([^\]]+)\]\([^)]+\.md(?:#[^)]*)?\)")
+
+bp.add_app_template_global(GUIDES.items, "list_guides")
+
+
+@bp.get(f"/help/guides/<any({', '.join(GUIDES)}):name>")
+@allow("front.read")
+def show_guide(name: str) -> str:
+    """Show a guide in the reader's language."""
+    suffix = ".md" if language() == "en" else ".zh-CN.md"
+    return render_template("portal/role_guide.html", title=GUIDES[name], body=_render_markdown(name + suffix))
+
+
+@bp.get("/help/guides/pictures/<picture>.png")
+@allow("front.read")
+def send_guide_picture(picture: str) -> Response:
+    """Serve a guide's screenshot at the relative URL that its Markdown uses."""
+    return send_from_directory(FOLDER / "pictures", f"{picture}.png", max_age=3600)
+
+
+@cache
+def _render_markdown(filename: str) -> Markup:
+    """Return a guide's HTML. Links to the rest of the manual, which is not installed, become plain text."""
+    from markdown_it import MarkdownIt
+
+    source = (FOLDER / filename).read_text(encoding="utf-8")
+    text = MANUAL_LINK.sub(r"\1", source[source.index("\n## ") :])
+    html = MarkdownIt("js-default").render(text).replace("<table>", '<table class="table">')
+    return Markup(html)  # nosec B704 - our own file, and this preset escapes raw HTML

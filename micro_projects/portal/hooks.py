@@ -1,0 +1,18 @@
+"""Event subscriptions that update the search index in the transaction that publishes content."""
+
+from __future__ import annotations
+
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.neighbourhood import hookspecs as neighbourhood_hookspecs
+from micro_projects.portal import search_index
+from micro_projects.proposals import hookspecs as proposal_hookspecs
+
+BINDINGS = (
+    disclosure_hookspecs.notice_posted.bind(search_index.notice_posted),
+    disclosure_hookspecs.redaction_changed.bind(search_index.reindex_after_redaction),
+    neighbourhood_hookspecs.list_published.bind(search_index.list_published),
+    proposal_hookspecs.proposal_text_changed.bind(search_index.proposal_written),
+    proposal_hookspecs.proposal_renumbered.bind(search_index.renumber_proposal),
+    execution_hookspecs.project_funded.bind(search_index.project_funded),
+)

@@ -1,0 +1,60 @@
+"""The large-print home page for older residents (长辈版): a few big buttons, the most urgent first."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.actor import Actor
+from micro_projects.portal import current_community, pages, rules
+from micro_projects.portal.links import link
+from micro_projects.web.formatting import build_tel_url, last_minute
+
+MOST = 3
+"""The maximum number of buttons for community actions, before those that are always there."""
+
+
+class LargeButton(NamedTuple):
+    """A large button."""
+
+    label: str
+    text: str
+    url: str
+    first: bool = False
+    """Whether it is the main pending action, displayed in red."""
+
+
+def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
+    """Return the template context of the large-print home page: the community's progress and the buttons."""
+    context = pages.home(who, now, preferred)
+    first, open_now = context["first"], context["open_now"]
+    buttons = []
+    if open_now:
+        until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text
+        voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
+        buttons = [LargeButton(open_now.what, until, open_now.url, not voted)]
+        buttons += [LargeButton(label, "", url) for label, url in open_now.more][: MOST - 1]
+    place = preferred or (first.place if first else current_community.find_current(who))
+    if place and place.uses("service_requests"):
+        buttons.append(
+            LargeButton(
+                _("反映问题"),
+                _("灯坏了、垃圾没人收，告诉社区"),
+                url_for("neighbourhood.trouble", place=place.code),
+            )
+        )
+    if who is not None:
+        buttons.append(LargeButton(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
+    if who is None:
+        buttons.append(LargeButton(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
+        buttons.append(LargeButton(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
+    elif who.unread:
+        buttons.append(LargeButton(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
+    if place and (tel_url := build_tel_url(place.phone)):
+        buttons.append(LargeButton(_("给社区打电话"), place.phone, tel_url))
+    buttons.append(LargeButton(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
+    return {"first": first, "acts": buttons}

@@ -1,0 +1,67 @@
+"""What the home and community pages show of a community's money, proposals and projects."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import CompoundSelect, Select, func, select, type_coerce, union_all
+
+from micro_projects.community.places.models import Place
+from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
+from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.project import card_queries as project_card_queries
+from micro_projects.execution.project import machine as project_machine
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.proposals.listing import card_queries as listing_card_queries
+from micro_projects.proposals.listing.models import ProposalNumber
+from micro_projects.proposals.proposal import status_labels
+from micro_projects.supervision.library.models import PastProject
+
+PROPOSALS, PROJECTS = 4, 3
+"""How many cards fill a row on a desktop."""
+_CANDIDATES = 20
+_NOT_FEATURED = ("withdrawn", "screened_out", "merged", *status_labels.GROUPS["urgent"][1])
+
+
+def build_overview(place: Place, cycle: Cycle, now: datetime) -> dict[str, Any]:
+    """Return the data of portal/_overview.html, in three queries."""
+    proposals = db.session.execute(*_select_latest_proposals(cycle.id)).all()
+    projects = db.session.execute(*_select_latest_projects(place.id, now)).all()
+    return {
+        "totals": load_year_totals(place.id, cycle.year),
+        "proposals": [row for row in proposals if row.state not in _NOT_FEATURED][:PROPOSALS],
+        "proposal_states": status_labels.get_list_labels(cycle.pack),
+        "proposal_tones": status_labels.TONES,
+        "running": [row for row in projects if row.stage == "running"],
+        "finished": [row for row in projects if row.stage == "finished"],
+        "project_states": project_machine.STATES,
+        "project_tones": project_machine.TONES,
+    }
+
+
+@built_once
+def _select_latest_proposals(cycle_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a cycle's latest proposals. Filtering by state here could read them all."""
+    return (
+        listing_card_queries.select_cards(cycle_id).order_by(ProposalNumber.number.desc()).limit(_CANDIDATES)
+    )
+
+
+@built_once
+def _select_latest_projects(place_id: int, now: datetime) -> CompoundSelect[Any]:
+    """Build the query for the latest running and finished projects, with their final cost and evaluation."""
+    spent = type_coerce(PastProject.cost - func.coalesce(PastProject.owed_back, 0), PastProject.cost.type)
+    cards = project_card_queries.select_cards(place_id, now).add_columns(
+        spent.label("spent"), PastProject.solved
+    )
+    cards = cards.outerjoin(PastProject, PastProject.project_id == Project.id)
+    latest = cards.order_by(Project.id.desc()).limit(PROJECTS)
+    return union_all(
+        *(
+            select(latest.where(project_card_queries.STAGE.in_([stage])).subquery())
+            for stage in ("running", "finished")
+        )
+    )

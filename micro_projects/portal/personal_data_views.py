@@ -1,0 +1,71 @@
+"""Views for viewing, exporting and deleting one's own personal data."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from flask import Response, render_template, url_for
+
+from micro_projects.community.people.data_retention import actions
+from micro_projects.kernel.refusal import Refused
+from micro_projects.portal import personal_data
+from micro_projects.portal.blueprint import bp
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.downloads import save_as
+from micro_projects.web.errors import translate_refusal
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.logout_marker import sign_out_and_redirect
+
+
+@bp.get("/account/data")
+@allow("people.own_data")
+def own_data_page() -> Any:
+    """Show the user's stored personal data, its retention period and the deletion options."""
+    return _render_page(None)
+
+
+def _render_page(refused: Refused | None) -> str:
+    """Render the personal data page with any error."""
+    error_lines = translate_refusal(refused.refusal, refused.facts) if refused else ()
+    return render_template(
+        "portal/own_data.html", **personal_data.page(get_actor(), now()), refused=error_lines
+    )
+
+
+@bp.get("/account/data.json")
+@allow("people.own_data")
+def own_data_file() -> Any:
+    """Send all of the user's personal data as a JSON download."""
+    body = json.dumps(personal_data.build_export(get_actor(), now()), ensure_ascii=False, indent=1)
+    response = Response(body, mimetype="application/json")
+    save_as(response, "my-data.json")
+    response.headers["Cache-Control"] = "no-store"
+    return response
+
+
+@bp.post("/account/data/contacts")
+@allow("people.forget_contacts")
+def forget_contacts() -> Any:
+    """Delete the user's phone number, postal address and messaging contacts."""
+    return handle_form(
+        None,
+        lambda at: actions.forget_contacts(get_actor(), at),
+        _render_page,
+        url_for("front.own_data_page"),
+    )
+
+
+@bp.post("/account/data/close")
+@allow("people.close_account")
+def close_account() -> Any:
+    """Close the user's account and sign them out."""
+    return handle_form(
+        None, lambda at: actions.close_account(get_actor(), at), _render_page, lambda _done: _sign_out()
+    )
+
+
+def _sign_out() -> Any:
+    """Sign the user out and redirect to the home page."""
+    return sign_out_and_redirect(url_for("front.home"))

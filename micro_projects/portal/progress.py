@@ -1,0 +1,307 @@
+"""View models for a cycle's progress: current stage, stage dates and the actions open to the visitor."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+
+from flask_babel import gettext as _
+
+from micro_projects.community.places.models import Place
+from micro_projects.cycles import stage_rules
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.stage_rules import CycleProgress, NoticeSummary, Vote
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.kernel.actor import Actor
+from micro_projects.portal import rules
+from micro_projects.portal.links import link
+from micro_projects.portal.queries import NoticeListItem, Year
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.trustees.queries import get_closing_time
+from micro_projects.web.formatting import ZONE, get_place_name, short_day
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:
+    """A snapshot of a community's cycle. `round` is its newest non-void voting round."""
+
+    place: Place
+    cycle: Cycle
+    standing: CycleProgress
+    dates: list[str]
+    days_left: int | None
+    shown: Sequence[NoticeListItem]
+    round: Round | None
+    simplified: bool = False
+    """Whether the stage and round are those of the simplified procedure."""
+
+    @property
+    def words(self) -> str:
+        """A translated sentence describing the cycle's current status."""
+        if stage_rules.EXECUTE in self.standing.left_out:
+            return str(_(stage_rules.NOTHING_BUILT))
+        reason = self.standing.why
+        council_wording = stage_rules.BY_COUNCIL.get(reason) if self.by_council else None
+        return str(_(council_wording or stage_rules.WORDS[reason]))
+
+    @property
+    def by_council(self) -> bool:
+        """Whether the council decides instead of the residents, by the rules or because of low turnout."""
+        return (self.round or self.cycle.pack.for_procedure(self.simplified)).resolve_by == "council"
+
+    @property
+    def url(self) -> str:
+        """The URL of the cycle's page."""
+        return link("front.cycle", place=self.place.code, year=self.cycle.slug)
+
+    @property
+    def step_url(self) -> str:
+        """The URL of the current step's proposals, notice, vote or projects; the cycle's page until there is one."""
+        page = _STEP_PAGES.get(self.standing.at, "")
+        return _build_action_urls(self.place, self, ()).get(page) or self.url
+
+
+def progress(
+    place: Place,
+    year: Year,
+    shown: Sequence[NoticeListItem],
+    rounds: Sequence[Round],
+    now: datetime,
+    *,
+    dated: bool = True,
+) -> Progress:
+    """Compute a cycle's progress from its notices and rounds, ignoring those of other cycles.
+
+    Stage dates are omitted unless `dated`.
+    """
+    cycle = year.cycle
+    cycle_notices = [
+        summary
+        for summary in shown
+        if summary.notice.cycle_id == cycle.id and summary.notice.owner_code == cycle.code
+    ]
+    cycle_rounds = [voting_round for voting_round in rounds if voting_round.cycle_id == cycle.id]
+    simplified = _shows_simplified(cycle_notices, cycle_rounds)
+    posted = [
+        summary.posted
+        for summary in cycle_notices
+        if summary.notice.kind == "C1" or summary.notice.simplified == simplified
+    ]
+    newest = max(
+        (voting_round for voting_round in cycle_rounds if voting_round.simplified == simplified),
+        key=lambda voting_round: voting_round.id,
+        default=None,
+    )
+    vote = _summarize_vote(newest, now) if newest else None
+    stage = stage_rules.compute_progress(cycle.state, year.phases, posted, vote, now)
+    return Progress(
+        place,
+        cycle,
+        stage,
+        _format_stage_dates(year, stage_rules.gates(posted, vote, now), newest, now, simplified)
+        if dated
+        else [],
+        stage_rules.days_left(stage.until, now, ZONE),
+        cycle_notices,
+        newest,
+        simplified,
+    )
+
+
+def _shows_simplified(notices: Sequence[NoticeListItem], rounds: Sequence[Round]) -> bool:
+    """Return whether a cycle's progress is that of its simplified proposals, which lead until they are decided."""
+    for voting_round in rounds:
+        if voting_round.state != "adopted":
+            return voting_round.simplified
+    if not any(summary.notice.simplified for summary in notices) or any(
+        not voting_round.simplified for voting_round in rounds
+    ):
+        return False
+    has_standard = any(
+        summary.notice.kind == "D1" and summary.posted.subjects and not summary.notice.simplified
+        for summary in notices
+    )
+    return not (
+        has_standard and any(summary.notice.kind == "D3" and summary.posted.passed for summary in notices)
+    )
+
+
+def _summarize_vote(voting_round: Round, now: datetime) -> Vote:
+    """Return the facts about a voting round that are needed to work out which stage its budgeting cycle is at."""
+    return Vote(
+        voting_round.state == "adopted",
+        voting_round.opens_at,
+        voting_round.closes_at,
+        begun=voting_round.state != "frozen",
+        keepers=bool(voting_round.keepers),
+        by_council=voting_round.resolve_by == "council",
+        since=voting_round.state_since,
+        days_owed=seems_closed(voting_round, now),
+        counted=voting_round.state == "counted",
+    )
+
+
+def _format_stage_dates(
+    year: Year, gates: Mapping[str, NoticeSummary], round_: Round | None, now: datetime, simplified: bool
+) -> list[str]:
+    """Return a formatted date range for each of the cycle's seven stages; `simplified` ones have no earliest date."""
+    proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
+    voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
+    if round_ and not round_.without_vote:
+        voting = (round_.opens_at, get_closing_time(round_, now))
+    return [
+        _format_date_range(*proposing),
+        _format_notice_period(gates.get("D1")),
+        "" if simplified else _format_date_range(*deliberating),
+        _format_notice_period(gates.get("D2")),
+        "" if simplified and voting[1] is None else _format_date_range(*voting),
+        _format_notice_period(gates.get("D3")),
+        "" if simplified else _format_date_range(*year.phases["executing"]),
+    ]
+
+
+def _format_date_range(starts: datetime, ends: datetime | None) -> str:
+    """Format a phase's date range, or its earliest start if it has no end."""
+    if ends is None:
+        return str(_("最早%(day)s", day=short_day(starts)))
+    return f"{short_day(starts)}–{short_day(_get_last_instant(ends))}"
+
+
+def _format_notice_period(notice: NoticeSummary | None) -> str:
+    """Format a notice's period; empty if there is no notice or it has no period."""
+    if notice is None or notice.ends_at is None:
+        return ""
+    return f"{short_day(notice.posted_at)}–{short_day(_get_last_instant(notice.ends_at))}"
+
+
+def _get_last_instant(ends: datetime) -> datetime:
+    """Return the last instant before the exclusive end `ends`."""
+    return ends - timedelta.resolution
+
+
+@dataclass(frozen=True, slots=True)
+class SuggestedAction:
+    """An action available to the visitor, with the URL where it is done."""
+
+    what: str
+    text: str
+    url: str
+    label: str
+    until: datetime | None
+    more: list[tuple[str, str]]
+    """Other available actions, as (label, URL)."""
+
+
+def suggest_action(
+    who: Actor | None,
+    place: Place,
+    now_at: Progress | None,
+    sessions: Sequence[CouncilSession],
+    *,
+    voted: bool = False,
+    on_paper: bool = False,
+    voter: bool | None = None,
+    under_way: bool = False,
+) -> SuggestedAction | None:
+    """Return the most urgent action open to the visitor in a community, with the others attached; None if there is
+    none.
+
+    `voter` is whether they are on the open round's frozen roll. `under_way` means a later cycle exists, so planning
+    is not offered.
+    """
+    round_ = now_at.round if now_at else None
+    visitor = rules.Visitor(
+        frozenset(who.roles_in(place.path)) if who else frozenset(),
+        who is not None and who.roll_entry(place.id) is not None if voter is None else voter,
+        who is not None,
+        voted,
+        household=round_ is not None and round_.unit == "household",
+        on_web=round_ is not None and round_.on_web and not on_paper,
+    )
+    pages = _build_action_urls(place, now_at, sessions) | ({"plan": ""} if under_way else {})
+    stage = now_at.standing if now_at else None
+    offers = rules.offers(visitor, stage, {name for name, url in pages.items() if url})
+    if not offers:
+        return None
+    if now_at and now_at.cycle.pack_hash and pages["propose"] and rules.PROPOSE_NOW not in offers:
+        offers.append(rules.PROPOSE_NOW)  # between batches, into the project pool
+    first, *others = offers
+    return SuggestedAction(
+        _(first.what),
+        _(first.text),
+        pages[first.page],
+        _(first.label),
+        stage.until if stage and first.page in _DATED else None,
+        [(_(offer.label), pages[offer.page]) for offer in others if offer.page != first.page],
+    )
+
+
+_DATED = ("propose", "notice", "vote", "ballot")
+"""Page keys whose action ends with the current stage."""
+
+
+def _build_action_urls(
+    place: Place, cycle_progress: Progress | None, sessions: Sequence[CouncilSession]
+) -> dict[str, str]:
+    """Return the URLs for the actions that a community's page can suggest (propose, vote, object and so on), by
+    page key; empty where the page is unavailable.
+    """
+    pages = {
+        "plan": link("cycles.plan", place=place.code),
+        "convene": link("council.convene", place=place.code),
+        "session": link("council.session", code=sessions[0].code) if sessions else "",
+    }
+    if cycle_progress is None:
+        return pages
+    year = {"place": place.code, "year": cycle_progress.cycle.slug}
+    notice = current_notice(cycle_progress)
+    return pages | {
+        "open": link("cycles.opening", **year),
+        "propose": link("proposals.new", **year),
+        "proposals": link("proposals.listing", **year),
+        "projects": link("projects.projects", **year),
+        "notice": link("notices.notice", code=notice.code) if notice else "",
+        "ballot": link("voting.vote", code=cycle_progress.round.code) if cycle_progress.round else "",
+        "vote": link("voting.round", code=cycle_progress.round.code) if cycle_progress.round else "",
+        "result": link("voting.result", code=cycle_progress.round.code) if cycle_progress.round else "",
+    }
+
+
+def current_notice(now_at: Progress) -> Notice | None:
+    """Return the notice that controls the current stage, else the newest of its kind or of any kind; None if there
+    is none.
+    """
+    stage = now_at.standing
+    kind = _GATES.get(stage.at)
+    candidates = [summary.notice for summary in now_at.shown if kind in (None, summary.notice.kind)]
+    running = [notice for notice in candidates if stage.until and notice.ends_at == stage.until]
+    return next(reversed(running or candidates), None)
+
+
+_GATES = {stage_rules.D1: "D1", stage_rules.D2: "D2", stage_rules.D3: "D3"}
+_STEP_PAGES = dict.fromkeys(_GATES, "notice") | {
+    stage_rules.PROPOSE: "proposals",
+    stage_rules.DELIBERATE: "proposals",
+    stage_rules.RESOLVE: "vote",
+    stage_rules.EXECUTE: "projects",
+}
+
+
+def notice_line(shown: NoticeListItem, places: dict[int, Place]) -> dict[str, Any]:
+    """Convert a notice to a template row with its period and number of open objections."""
+    notice = shown.notice
+    place = places.get(notice.place_id)
+    return {
+        "title": _(KINDS[notice.kind].name),
+        "code": notice.code,
+        "place": get_place_name(place) if place else "",
+        "posted": notice.posted_at,
+        "ends": notice.ends_at,
+        "open": shown.posted.open_objections,
+        "url": link("notices.notice", code=notice.code),
+    }

@@ -1,0 +1,344 @@
+"""Queries for the front pages. The number of queries does not grow with the number of communities."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    and_,
+    case,
+    func,
+    literal,
+    select,
+    union_all,
+)
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.orm import contains_eager
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.cycles.stage_rules import NoticeSummary, Window
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.disclosure.extensions.queries import seems_over_after, unaccounted
+from micro_projects.disclosure.extensions.uptime_models import Outage
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.execution.project.machine import MACHINE as PROJECT
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, ordinal_to_slug
+from micro_projects.kernel.tuples import unpacks_until
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.rules import HOLDING
+from micro_projects.proposals.listing.models import ProposalCount
+from micro_projects.proposals.listing.queries import select_counts
+from micro_projects.voting.rounds.models import Round
+
+GATES = ("C1", "D1", "D2", "D3")
+RUNNING = 20
+"""How many running notices a page lists."""
+
+
+class Year(NamedTuple):
+    """A cycle with its phases."""
+
+    cycle: Cycle
+    phases: dict[str, Window]
+
+
+def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
+    """Return each community's open cycle, or else its newest, keyed by community id."""
+    return {year.cycle.place_id: year for year in _load_cycles_with_phases(*_select_newest_cycles(place_ids))}
+
+
+@built_once
+def _select_newest_cycles(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
+    """Build the query for each community's open or else newest cycle, joined to its phases."""
+    rank = Cycle.ordinal + case((Cycle.state == "open", 10**9), else_=0)
+    newest = (
+        select(SubjectRow.place_id, func.max(rank).label("rank"))
+        .join(Cycle, Cycle.id == SubjectRow.id)
+        .where(SubjectRow.place_id.in_(place_ids), SubjectRow.kind == Cycle.KIND)
+        .group_by(SubjectRow.place_id)
+        .subquery()
+    )
+    query = _select_cycles_with_phases().where(SubjectRow.place_id.in_(place_ids))
+    return query.join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
+
+
+def get_open_cycle_flags() -> dict[int, bool]:
+    """Return community id -> whether it has an open cycle, for communities with any cycle."""
+    return {place_id: bool(is_open) for place_id, is_open in db.session.execute(*_select_open_cycle_flags())}
+
+
+@built_once
+def _select_open_cycle_flags() -> Select[int, int]:
+    """Build the query for (community id, has an open cycle)."""
+    query = select(SubjectRow.place_id, func.max(case((Cycle.state == "open", 1), else_=0)))
+    query = query.join(Cycle, Cycle.id == SubjectRow.id).where(SubjectRow.kind == Cycle.KIND)
+    return query.group_by(SubjectRow.place_id)
+
+
+def cycles_of(place_id: int) -> list[Year]:
+    """Return a community's cycles with their phases, newest first."""
+    return _load_cycles_with_phases(*_select_community_cycles(place_id))
+
+
+@built_once
+def _select_community_cycles(place_id: int) -> Select[Cycle, Phase]:
+    """Build the query for a community's cycles joined to their phases."""
+    return _select_cycles_with_phases().where(SubjectRow.place_id == place_id)
+
+
+def _select_cycles_with_phases() -> Select[Cycle, Phase]:
+    """Build the base query for cycles joined to their phases, newest first."""
+    query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
+    query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
+    return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.ordinal.desc(), Cycle.id)
+
+
+def _load_cycles_with_phases(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
+    """Execute a (cycle, phase) query with parameters `params` and group the phases by cycle."""
+    years: dict[int, Year] = {}
+    for cycle, phase in db.session.execute(query, params):
+        year = years.setdefault(cycle.id, Year(cycle, {}))
+        year.phases[phase.name] = (phase.starts_at, phase.ends_at)
+    return list(years.values())
+
+
+class NoticeListItem(NamedTuple):
+    """A notice with its counts of released subjects and open objections."""
+
+    notice: Notice
+    posted: NoticeSummary
+
+
+def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[NoticeListItem]:
+    """Return, oldest first, these cycles' notices of rules, proposals, deliberation and results, plus the 20
+    running notices under the area `path` that end soonest. Each comes with its subject and objection counts.
+    """
+    summaries: dict[int, NoticeListItem] = {}
+    for notice, outage, *counts in db.session.execute(*_select_notices(cycle_ids, path, now)):
+        posted = NoticeSummary(notice.kind, notice.posted_at, notice.ends_at, *counts)
+        posted = replace(posted, box_checked=notice.letter_box_at is not None)
+        if outage and not posted.passed and seems_over_after(notice, [outage], now):
+            summaries[notice.id] = NoticeListItem(notice, replace(posted, days_owed=True))
+        summaries.setdefault(notice.id, NoticeListItem(notice, posted))
+    return list(summaries.values())
+
+
+@built_once
+def _select_notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
+    """Build the query for these cycles' main notices and the soonest-ending running notices under the area `path`.
+
+    Rows are the notice, any outage it has not been extended for, and counts of subjects, released subjects, open
+    objections, upheld procedural objections, proposals on the ballot and projects.
+    """
+    subjects, released = (
+        _select_per_notice(aggregate, NoticeSubject.notice_id)
+        for aggregate in (func.count(), func.count(NoticeSubject.released_at))
+    )
+    objections = _select_per_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
+    upheld = _select_per_notice(func.count(), Objection.notice_id).where(
+        Objection.state == "upheld", Objection.subject_id.is_(None)
+    )
+    on_ballot = select(func.coalesce(func.max(ProposalCount.proposals), 0)).where(
+        ProposalCount.cycle_id == Notice.cycle_id, ProposalCount.in_state == "on_ballot"
+    )
+    projects = select(func.count()).where(
+        Notice.kind == "C1", SubjectRow.cycle_id == Notice.cycle_id, SubjectRow.kind == Project.KIND
+    )
+    subqueries = (subjects, released, objections, upheld, on_ballot, projects)
+    counts = (subquery.correlate(Notice).scalar_subquery() for subquery in subqueries)
+    gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
+    running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
+    soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
+    # a union lets each half use its index
+    notice_ids = union_all(select(Notice.id).where(gates), select(soonest.c.id))
+    query = select(Notice, Outage, *counts).outerjoin_from(Notice, Outage, unaccounted())
+    return query.where(Notice.id.in_(notice_ids)).order_by(Notice.id)
+
+
+def _select_per_notice(aggregate: Any, notice_column: Any) -> Select[int]:
+    """Build a subquery computing `aggregate` over rows whose column `notice_column` is the outer notice's id, so
+    only listed notices are counted.
+    """
+    return select(aggregate).where(notice_column == Notice.id)
+
+
+def meetings(
+    path: str, now: datetime, cycle_ids: Sequence[int] | None = None, *, open_in: int = 0
+) -> tuple[list[CouncilSession], list[Round]]:
+    """Return (upcoming or running council sessions, non-void voting rounds) under `path`, in one query.
+
+    With `cycle_ids`, rounds are limited to those cycles plus any open round in community `open_in`.
+    """
+    statement = (
+        _select_area_meetings(path) if cycle_ids is None else _select_cycle_meetings(path, cycle_ids, open_in)
+    )
+    rows: Sequence[Any] = db.session.execute(*statement).all()
+    return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
+
+
+@built_once
+def _select_area_meetings(path: str) -> Select[CouncilSession, Round]:
+    """Build the query for upcoming or running council sessions and all non-void voting rounds under the area
+    `path`.
+    """
+    return _select_sessions_and_rounds(path, SubjectRow.place_id.in_(place_queries.ids_below(path)))
+
+
+@built_once
+def _select_cycle_meetings(
+    path: str, cycle_ids: Sequence[int], open_in: int
+) -> Select[CouncilSession, Round]:
+    """Build the query for upcoming or running council sessions, these cycles' voting rounds and the open rounds in
+    community `open_in`, under the area `path`.
+    """
+    running = and_(SubjectRow.place_id == open_in, Round.state == "open")
+    return _select_sessions_and_rounds(path, SubjectRow.cycle_id.in_(cycle_ids), running)
+
+
+def _select_sessions_and_rounds(
+    path: str, *round_filters: ColumnElement[bool]
+) -> Select[CouncilSession, Round]:
+    """Build the query for upcoming or running council sessions, and non-void voting rounds that match any
+    `counting` condition, under the area `path`.
+
+    Each row is (session, None) or (None, round).
+    """
+    live = CouncilSession.state.in_(("convened", "checking_in", "open"))
+    round_ids = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
+    round_ids = round_ids.where(
+        SubjectRow.kind == Round.KIND, Round.state != "void", Round.imported.is_(False)
+    )
+    # a union lets each part use its index
+    rounds = (round_ids.where(condition).correlate(None) for condition in round_filters)
+    subject_ids = union_all(select(CouncilSession.id).where(live).correlate(None), *rounds)
+    return (
+        select(CouncilSession, Round)
+        .select_from(SubjectRow)
+        .outerjoin(CouncilSession, CouncilSession.id == SubjectRow.id)
+        .outerjoin(Round, Round.id == SubjectRow.id)
+        .where(SubjectRow.id.in_(subject_ids), starts_with(SubjectRow.path, path))
+        .order_by(CouncilSession.starts_at, SubjectRow.id)
+        # Each row is either a session or a round; the joined subject belongs to whichever is present.
+        .options(contains_eager(CouncilSession.subject), contains_eager(Round.subject))
+    )
+
+
+@unpacks_until("matters")
+class CommunityCounts(NamedTuple):
+    """The headline counts for a community's page."""
+
+    proposals: dict[str, int]
+    """The cycle's submitted proposals, counted by state."""
+    roll: int
+    projects: int
+    """Unfinished projects of any year."""
+    matters: int
+    """Service requests that are unanswered or whose answer is unconfirmed."""
+    running_year: Slug = 0
+    """The newest cycle with a project under way; 0 if there is none."""
+    project_year: Slug = 0
+    """The newest cycle with any project; 0 if there is none."""
+    running_years: int = 0
+    """How many cycles have a project under way."""
+
+
+def load_community_counts(cycle_id: int, place_id: int) -> CommunityCounts:
+    """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
+    totals = {row[0]: row[1] for row in db.session.execute(*_select_community_counts(cycle_id, place_id))}
+    names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
+    for name in (".running_year", ".project_year"):
+        totals[name] = totals[name] and ordinal_to_slug(totals[name])
+    others = [totals.pop(f".{name}", 0) or 0 for name in names]
+    return CommunityCounts(totals, *others)
+
+
+@built_once
+def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
+    """Build the union query of (name, number) rows for a community page's headline figures.
+
+    A name is a proposal state with its count in the cycle, or starts with a dot: roll size, unfinished projects,
+    open service requests and project years.
+    """
+    in_place = SubjectRow.place_id == place_id
+    roll = select(literal(".roll"), func.count()).where(
+        RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+    )
+    projects = select(literal(".projects"), func.count(Project.id)).join(
+        SubjectRow, SubjectRow.id == Project.id
+    )
+    service_requests = select(literal(".matters"), func.count(ServiceRequest.id)).join(
+        SubjectRow, SubjectRow.id == ServiceRequest.id
+    )
+    running = Project.state.not_in(PROJECT.finals)
+    newest = func.max(Cycle.ordinal)
+
+    def select_years(name: str, aggregate: ColumnElement[int]) -> Select[str, int]:
+        """Build the query for an aggregate of the cycle years of the community's projects, labelled `name`."""
+        query = select(literal(name), aggregate).select_from(SubjectRow)
+        query = query.join(Project, Project.id == SubjectRow.id).join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        return query.where(in_place, SubjectRow.kind == Project.KIND)
+
+    return union_all(
+        select_counts(cycle_id),
+        roll,
+        projects.where(in_place, SubjectRow.kind == Project.KIND, running),
+        service_requests.where(
+            in_place, SubjectRow.kind == ServiceRequest.KIND, ServiceRequest.state.in_(HOLDING)
+        ),
+        select_years(".running_year", newest).where(running),
+        select_years(".project_year", newest),
+        select_years(".running_years", func.count(Cycle.id.distinct())).where(running),
+    )
+
+
+def by_state(cycle_id: int) -> dict[str, int]:
+    """Count a cycle's submitted proposals by state."""
+    return {row[0]: row[1] for row in db.session.execute(*_select_counts_by_state(cycle_id))}
+
+
+_select_counts_by_state = built_once(select_counts)
+
+
+def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:
+    """Return the cycle's submitted proposals counted by state, and the size of the community's roll."""
+    totals = load_community_counts(cycle_id, place_id)
+    return totals.proposals, totals.roll
+
+
+def ready(check: Callable[[], bool]) -> bool:
+    """Return the result of a readiness check, or False if it raises a database error."""
+    try:
+        return check()
+    except SQLAlchemyError:
+        db.session.rollback()
+        return False
+
+
+def unready(check: Callable[[], str]) -> str:
+    """Return the reason `check` gives for not being ready, or an empty string if ready.
+
+    Database errors become a reason.
+    """
+    reason = "the database does not answer"
+
+    def run_check() -> bool:
+        """Run the readiness check, save its failure reason in `why` and return whether it passed."""
+        nonlocal reason
+        reason = check()
+        return not reason
+
+    return "" if ready(run_check) else reason

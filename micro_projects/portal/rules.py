@@ -1,0 +1,198 @@
+"""Pure choice of the action to suggest to a visitor at each cycle stage. Permissions are enforced by the commands."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+
+from micro_projects.cycles.stage_rules import (
+    AFTER,
+    BEFORE,
+    D1,
+    D2,
+    D3,
+    DELIBERATE,
+    EXECUTE,
+    PROPOSE,
+    CycleProgress,
+)
+from micro_projects.kernel.refusal import N_
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """A suggested action: title, explanation, page key (which the caller resolves to a URL) and button label."""
+
+    what: str
+    text: str
+    page: str
+    label: str
+
+
+@dataclass(frozen=True, slots=True)
+class Visitor:
+    """The visitor's roles in the community and their roll, sign-in and voting status."""
+
+    roles: frozenset[str] = frozenset()
+    on_roll: bool = False
+    signed_in: bool = False
+    voted: bool = False
+    household: bool = False
+    """Whether the round has one ballot per household."""
+    on_web: bool = True
+    """Whether they can vote online: the round allows it and they have not handed in a paper ballot."""
+
+
+PLAN = Offer(
+    N_("筹备新年度"),
+    N_("这个社区还没有启动本年度工作。定好日程和规则，交议事会表决。"),
+    "plan",
+    N_("开始筹备"),
+)
+CONVENE = Offer(
+    N_("召集会议，表决是否启动"),
+    N_("年度已经筹备好，等居民议事会表决。"),
+    "convene",
+    N_("召集会议"),
+)
+OPEN = Offer(
+    N_("核对后启动本年度"), N_("启动年度工作的动议已经通过；启动以后规则公示生效。"), "open", N_("去核对")
+)
+PROPOSE_NOW = Offer(
+    N_("提交一个提案"),
+    N_("说说哪里不方便、想怎么办，可以配上照片。"),
+    "propose",
+    N_("我要提案"),
+)
+SECOND = Offer(
+    N_("看看邻居提了什么，附议您赞成的"),
+    N_("附议的人够了，提案才进入初审。"),
+    "proposals",
+    N_("查看提案"),
+)
+OBJECT = Offer(
+    N_("看公示，有不同意见就提异议"),
+    N_("异议没有答复以前，不会进入下一步。"),
+    "notice",
+    N_("查看公示"),
+)
+DISCUSS = Offer(
+    N_("看提案，提问或说说您的看法"),
+    N_("每个提问都会有答复，或者公开标明还没有答复。"),
+    "proposals",
+    N_("查看提案"),
+)
+VOTE = Offer(N_("投票选您想先办的项目"), N_("截止前可以改，以最后一次为准。"), "vote", N_("去投票"))
+CAST = replace(VOTE, page="ballot")
+"""Eligible voters go straight to the ballot."""
+VOTED = Offer(
+    N_("您的选票已经收到"),
+    N_("截止前还可以改投，以最后一次为准。结果在截止后公布。"),
+    "vote",
+    N_("查看或改投"),
+)
+HOUSEHOLD_VOTED = replace(VOTED, what=N_("您家的选票已经收到"))
+AT_COUNTER = Offer(
+    N_("请到社区服务窗口投票"),
+    N_("带身份证到社区服务窗口领一张纸质选票，填好当面交。"),
+    "vote",
+    N_("查看怎样投票"),
+)
+BALLOT = Offer(
+    N_("先看看选票上有哪些项目"), N_("什么时候投、怎样投，都在同一页上。"), "vote", N_("查看选票上的项目")
+)
+RESOLVING = Offer(
+    N_("查看议事会表决哪些项目"), N_("这一轮由居民议事会逐项表决，居民不再投票。"), "vote", N_("查看这些项目")
+)
+RESULT = Offer(N_("查看投票情况"), N_("投票已经截止；结果由议事会确认后公示。"), "vote", N_("看这一轮投票"))
+COUNTED = Offer(N_("查看计票结果"), N_("结果由议事会确认后公示。"), "result", N_("查看计票结果"))
+PROJECTS = Offer(
+    N_("查看项目进展"), N_("进度、付款、验收都在项目页上，发现问题可以反映。"), "projects", N_("查看项目")
+)
+PAST = Offer(
+    N_("查看本年度办成了什么"),
+    N_("每个提案的去向、每笔钱的用处都留着，随时可查。"),
+    "proposals",
+    N_("查看提案"),
+)
+SESSION = Offer(
+    N_("准备议事会会议"), N_("先看议题和材料；有利害关系的议题请声明回避。"), "session", N_("查看议题和材料")
+)
+READ_RULES = Offer(
+    N_("查看本年度的规则"),
+    N_("金额上限、附议人数、怎样投票计票，都写在实施细则里。"),
+    "notice",
+    N_("查看规则公示"),
+)
+
+_EVERYBODY = {
+    PROPOSE: (PROPOSE_NOW, SECOND),
+    D1: (OBJECT, DISCUSS),
+    DELIBERATE: (DISCUSS,),
+    D2: (OBJECT, DISCUSS),
+    D3: (OBJECT, RESULT),
+    EXECUTE: (PROJECTS,),
+    AFTER: (PAST, PROJECTS),
+}
+_VOTING = {
+    "preparing": (DISCUSS,),
+    "again": (DISCUSS,),
+    "frozen": (BALLOT,),
+    "unkept": (BALLOT,),
+    "voting": (VOTE,),
+    "resolving": (RESOLVING,),
+    "vote_owed": (BALLOT,),
+    "counting": (RESULT,),
+    "counted": (COUNTED,),
+}
+_STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}
+_NOTICE_OVER = ("letter_box", "box_checked", "notice_owed")
+
+
+def offers(who: Visitor, standing: CycleProgress | None, pages: Collection[str]) -> list[Offer]:
+    """Return the actions to suggest to the visitor, most urgent first, limited to those whose page is in `pages`."""
+    candidates = (
+        VOTE if candidate is CAST and CAST.page not in pages else candidate
+        for candidate in _list_candidate_offers(who, standing)
+    )
+    return [offer for offer in candidates if offer.page in pages]
+
+
+def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> list[Offer]:
+    """Return the actions that suit the visitor's roles and the cycle's stage, most urgent first."""
+    if stage is None:
+        return [PLAN] if visitor.roles & {"moderator", "worker"} else []
+    role_offers: list[Offer] = []
+    if stage.why == "moved" and "officer" in visitor.roles:
+        role_offers.append(OPEN)
+    if stage.why == "planned" and "moderator" in visitor.roles:
+        role_offers.append(CONVENE)
+    if (
+        stage.at in (AFTER, BEFORE)
+        and stage.why in ("ended", "dropped")
+        and visitor.roles & {"moderator", "worker"}
+    ):
+        role_offers.append(PLAN)
+    if "council_member" in visitor.roles:
+        role_offers.append(SESSION)
+    if stage.why == "voting" and visitor.voted:
+        return [*role_offers, _build_voted_offer(visitor)]
+    if stage.why == "voting" and not visitor.on_web:
+        return [*role_offers, AT_COUNTER]
+    if stage.why == "screening":
+        return [*role_offers, SECOND]
+    if stage.at == BEFORE and stage.why in _NOTICE_OVER:
+        return [*role_offers, READ_RULES]
+    may_vote = stage.why == "voting" and visitor.on_roll
+    return [
+        *role_offers,
+        *_EVERYBODY.get(stage.at, ()),
+        *((CAST,) if may_vote else _VOTING.get(stage.why, ())),
+        *_STARTING.get(stage.why, ()),
+    ]
+
+
+def _build_voted_offer(visitor: Visitor) -> Offer:
+    """Return the "ballot received" message, adjusted for household and offline voting."""
+    offer = HOUSEHOLD_VOTED if visitor.household else VOTED
+    return offer if visitor.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)

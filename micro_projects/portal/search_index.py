@@ -1,0 +1,168 @@
+"""Search index maintenance. Entries are written in the publishing transaction; the scheduler finishes long lists."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import delete, select
+
+from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
+from micro_projects.disclosure.log.models import ContentPart, Notice
+from micro_projects.disclosure.log.notice_kinds import KINDS
+from micro_projects.disclosure.redactions.models import Redaction
+from micro_projects.disclosure.redactions.rules import IN_FORCE, SHOWN_STATES
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.neighbourhood.duty_lists import queries as duty_list_queries
+from micro_projects.neighbourhood.duty_lists.models import ListLine
+from micro_projects.portal import search_queries, search_rules
+from micro_projects.portal.models import SearchEntry, SearchTerm
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.models import NOTICES, Proposal, ProposalVersion
+from micro_projects.proposals.proposal.redacted_text import redact_version, redact_versions, withheld_words
+from micro_projects.proposals.proposal.text_fields import Text
+
+EXCERPT = 120
+ENTRIES, TERMS = 50, 1500
+"""The approximate maximum list entries and terms indexed per transaction."""
+
+
+def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
+    """Index a notice by the name of its kind and its summary sentence."""
+    part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
+    sentence = (part.body or b"").decode()
+    put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
+
+
+def reindex_after_redaction(log_id: int, index: int) -> None:
+    """Update the search index for the notice at this log position, and related proposals, after content was
+    redacted or restored.
+    """
+    notice = db.session.scalar(select(Notice).where(Notice.log_id == log_id, Notice.log_index == index))
+    if notice is None:
+        return
+    notice_posted(notice, (), notice.posted_at)
+    if f"notice.{notice.kind}" in NOTICES:
+        _reindex_redacted_proposals(notice.place_id, notice.posted_at)
+
+
+def forget_withheld(now: datetime) -> None:
+    """Reindex proposals in areas with redactions, because earlier releases also indexed redacted text."""
+    places = select(Redaction.place_id).where(Redaction.state.in_(IN_FORCE)).distinct()
+    for place_id in db.session.scalars(places).all():
+        _reindex_redacted_proposals(place_id, now)
+
+
+def _reindex_redacted_proposals(place_id: int, now: datetime) -> None:
+    """Update the search index, using redacted text, for all proposals by authors who have redactions in the
+    community.
+    """
+    authors = [*withheld_words(place_id, SHOWN_STATES)]
+    query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
+    affected = db.session.scalars(query).all()
+    versions = proposal_queries.versions([proposal.id for proposal in affected])
+    for proposal, text in zip(
+        affected, redact_versions([versions[proposal.id] for proposal in affected]), strict=True
+    ):
+        _index_proposal(proposal, text, now)
+
+
+def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
+    """Index a proposal's current version with redactions applied. Drafts have no version and are not indexed."""
+    _index_proposal(proposal, redact_version(words), now)
+
+
+def renumber_proposal(proposal: Proposal, old_code: str, now: datetime) -> None:
+    """Index a proposal under its new code instead of the old one."""
+    if row := search_queries.entry("proposal", old_code):
+        row.code = proposal.code
+    proposal_written(proposal, proposal_queries.version(proposal.id, proposal.version), now)
+
+
+def _index_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
+    """Index a proposal under the given (already redacted) title and text."""
+    body = "\n".join(line.value for line in text.shown())
+    put("proposal", proposal.code, proposal.path, text.title, body, now)
+
+
+def project_funded(project: Project, by: Actor, now: datetime) -> None:
+    """Index a newly funded project by its title and location."""
+    put("project", project.code, project.path, project.title, project.location, now)
+
+
+def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:
+    """Start updating the search index for a newly published duty or service list: drop a batch of old entries and
+    process one more batch. The scheduler does the rest.
+    """
+    _delete_entries([entry_id for entry_id, _ in _load_list_entries(place.path, kind).values()][:ENTRIES])
+    index_list_batch(place.id, kind)
+
+
+def index_list_batch(place_id: int, kind: str) -> bool:
+    """Do one batch of updating the search index for an area's newest duty or service list; return False once
+    nothing is left to do.
+    """
+    edition, path = duty_list_queries.newest(place_id, kind), db.session.get_one(Place, place_id).path
+    assert edition is not None
+    indexed = _load_list_entries(path, kind)
+    if older := [entry_id for entry_id, at in indexed.values() if at != edition.at]:
+        _delete_entries(older[:ENTRIES])
+        return True
+    entries, terms = [], []
+    for line in duty_list_queries.lines_but(edition.id, indexed, ENTRIES):
+        body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
+        entries.append(
+            (kind, line.code, path, line.name, _build_excerpt(body), bulk.encode_instant(edition.at))
+        )
+        terms.append(search_rules.indexed(f"{line.name} {line.code}", body))
+        if sum(map(len, terms)) > TERMS:
+            break
+    ids = bulk.reserve_ids(SearchEntry, len(entries))
+    bulk.insert_rows(
+        SearchEntry,
+        "id kind code path title excerpt at",
+        [(new_id, *entry) for new_id, entry in zip(ids, entries, strict=True)],
+    )
+    bulk.insert_rows(
+        SearchTerm,
+        "term entry_id",
+        [(term, new_id) for new_id, entry_terms in zip(ids, terms, strict=True) for term in entry_terms],
+    )
+    return bool(entries)
+
+
+def _load_list_entries(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
+    """Return line code -> (search entry id, edition time) for the search index entries of an area's duty or service
+    list.
+    """
+    query = select(SearchEntry.code, SearchEntry.id, SearchEntry.at)
+    rows = db.session.execute(query.where(SearchEntry.kind == kind, SearchEntry.path == path))
+    return {code: (entry_id, at) for code, entry_id, at in rows}
+
+
+def _delete_entries(entry_ids: Sequence[int]) -> None:
+    """Delete these search entries and their terms."""
+    db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(entry_ids)))
+    db.session.execute(delete(SearchEntry).where(SearchEntry.id.in_(entry_ids)))
+
+
+def _build_excerpt(body: str) -> str:
+    """Return the first 120 characters of the text, with whitespace collapsed, for a search result."""
+    return " ".join(body.split())[:EXCERPT]
+
+
+def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -> None:
+    """Add an item to the search index, or replace its existing entry."""
+    row = search_queries.entry(kind, code)
+    if row is None:
+        row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)
+        db.session.add(row)
+    row.title, row.excerpt = title, _build_excerpt(body)
+    db.session.flush()
+    db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
+    terms = search_rules.indexed(f"{title} {code}", body)
+    bulk.insert_rows(SearchTerm, "term entry_id", [(term, row.id) for term in terms])

@@ -1,0 +1,68 @@
+"""Menu destinations that do not depend on the year: a community's proposals and votes, and "me"."""
+
+from __future__ import annotations
+
+from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.portal import queries
+from micro_projects.portal.blueprint import bp
+from micro_projects.voting.rounds import pages as round_pages
+from micro_projects.voting.trustees.queries import get_closing_time
+from micro_projects.web.access import allow
+from micro_projects.web.context import now
+
+
+@bp.get("/c/<place>/proposals")
+@allow("front.read")
+def open_proposals(place: str) -> ResponseReturnValue:
+    """Redirect to the proposals of the community's open or latest cycle."""
+    community = place_queries.community(place)
+    cycle = cycle_queries.find_in_force(community.id)
+    if cycle is None:
+        return render_template("portal/no_proposals.html", place=community)
+    return redirect(url_for("proposals.listing", place=place, year=cycle.slug))
+
+
+@bp.get("/c/<place>/votes")
+@allow("front.read")
+def list_votes(place: str) -> str:
+    """List a community's votes of all years, newest first, each leading to its ballot or result."""
+    community, at = place_queries.community(place), now()
+    years = {year.cycle.id: year for year in queries.cycles_of(community.id)}
+    _sessions, rounds = queries.meetings(community.path, at)
+    votes = [
+        {
+            "round": voting_round,
+            "cycle": years[voting_round.cycle_id].cycle,
+            "title": round_pages.title_of(voting_round),
+            "state": round_pages.state_of(voting_round),
+            "closes": get_closing_time(voting_round, at),
+            "is_open": voting_round.state == "open"
+            and voting_round.resolve_by == "residents"
+            and at < voting_round.closes_at,
+        }
+        for voting_round in reversed(rounds)
+        if voting_round.cycle_id in years
+    ]
+    voted_cycle_ids = {voting_round.cycle_id for voting_round in rounds}
+    planned = [
+        year for year in years.values() if year.cycle.state == "open" and year.cycle.id not in voted_cycle_ids
+    ]
+    return render_template("portal/votes.html", place=community, votes=votes, planned=planned)
+
+
+@bp.get("/me")
+@allow("front.read")
+def show_me() -> str:
+    """Show the way to the user's tasks, notifications and account, or to signing in."""
+    return render_template("portal/me.html")
+
+
+@bp.get("/help/residents")
+@allow("front.read")
+def show_resident_guide() -> str:
+    """Show the one-page guide for residents."""
+    return render_template("portal/resident_guide.html")

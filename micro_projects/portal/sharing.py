@@ -1,0 +1,145 @@
+"""Sharing a proposal, notice or voting round as text, an image with a QR code, or a poster."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from datetime import datetime
+from functools import lru_cache
+from typing import NamedTuple
+
+from flask import current_app, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places.models import Place
+from micro_projects.disclosure.notices import display as notice_display
+from micro_projects.disclosure.notices import page_queries as notice_page_queries
+from micro_projects.disclosure.objections import holds
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
+from micro_projects.proposals.proposal import display as proposal_display
+from micro_projects.proposals.proposal import page_queries as proposal_page_queries
+from micro_projects.proposals.proposal import rules as proposal_rules
+from micro_projects.proposals.proposal.redacted_text import redact_version
+from micro_projects.voting.rounds import pages as round_pages
+from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.web.formatting import get_place_name, last_minute
+from micro_projects.web.pdf.render import draw_qr_code, picture, typeset
+
+NO_SUCH_KIND = Refusal(
+    "nothing_to_pass_on",
+    N_("这里没有可以转发的内容"),
+    N_("提案、公示和投票的页面上都有“转发给邻居”。"),
+    status=404,
+)
+
+
+SHORT = 60
+"""The maximum characters of a proposal's problem statement in a shared message."""
+
+
+class ShareContent(NamedTuple):
+    """The content to share: title, area name, summary and absolute URL."""
+
+    title: str
+    place: str
+    said: str
+    address: str
+    since: datetime
+    """When the item entered its current state; used as the generated file's date."""
+
+
+def _summarize_proposal(code: str, now: datetime) -> ShareContent:
+    """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
+    page = proposal_page_queries.load_proposal_page(code)
+    proposal = page.proposal
+    require(proposal.is_public, proposal_rules.NO_PROPOSAL)
+    until, history = proposal_display.deadline(page), proposal_display.build_timeline(proposal)
+    hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
+    summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)
+    if page.version:
+        summary = f"{_truncate(redact_version(page.version).problem)}\n{summary}"
+    return _build_share_content(
+        proposal.title, page.place, summary, url_for("proposals.proposal", code=code), proposal.state_since
+    )
+
+
+def _truncate(text: str) -> str:
+    """Collapse whitespace and truncate the text to `SHORT` characters with an ellipsis."""
+    collapsed = " ".join(text.split())
+    return collapsed if len(collapsed) <= SHORT else f"{collapsed[:SHORT]}…"
+
+
+def _summarize_notice(code: str, now: datetime) -> ShareContent:
+    """Build the shareable summary of a notice."""
+    posted = notice_page_queries.load_notice_page(code)
+    title, summary = notice_display.title(posted.notice), notice_display.sentence(posted.entry)
+    address = url_for("notices.notice", code=posted.notice.code)
+    return _build_share_content(title, posted.place, summary, address, posted.notice.posted_at)
+
+
+def _summarize_round(code: str, now: datetime) -> ShareContent:
+    """Build the shareable summary of a voting round."""
+    voting_round = round_queries.round_or_404(code)
+    summary = round_pages.state_of(voting_round)
+    if voting_round.state == "open" and voting_round.resolve_by == "residents":
+        summary = _(
+            "正在投票，到%(closes)s截止。名册上的居民都可以投。", closes=last_minute(voting_round.closes_at)
+        )
+    place = db.session.get_one(Place, voting_round.place_id)
+    return _build_share_content(
+        round_pages.title_of(voting_round),
+        place,
+        summary,
+        url_for("voting.round", code=code),
+        voting_round.state_since,
+    )
+
+
+def _build_share_content(title: str, place: Place, summary: str, path: str, since: datetime) -> ShareContent:
+    """Build a `ShareContent` with the area's display name and the absolute URL for `path`."""
+    return ShareContent(
+        title, get_place_name(place), summary, f"{current_app.extensions['settings'].base_url}{path}", since
+    )
+
+
+KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
+    "proposal": _summarize_proposal,
+    "notice": _summarize_notice,
+    "round": _summarize_round,
+}
+
+
+def load_share_content(kind: str, code: str, now: datetime) -> ShareContent:
+    """Return the shareable summary of a proposal, notice or round.
+
+    Raises `Refused` (404) if the kind or code is unknown.
+    """
+    return require_found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
+
+
+def format_share_text(one: ShareContent) -> str:
+    """Return the summary as plain text for a chat group: area, title, status and URL."""
+    return f"【{one.place}】{one.title}\n{one.said}\n{one.address}"
+
+
+def render_poster(one: ShareContent, form: str) -> bytes:
+    """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
+    prompt, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
+    return _typeset_poster(one, form, prompt, note, _("网址的二维码"))
+
+
+@lru_cache(maxsize=64)
+def _typeset_poster(content: ShareContent, file_format: str, prompt: str, note: str, alt: str) -> bytes:
+    """Typeset the share card or poster (cached). `prompt`, `note` and `alt` are the translated captions."""
+    data = {
+        "card": file_format == "png",
+        "office": content.place,
+        "title": content.title,
+        "said": content.said,
+        "square": draw_qr_code(content.address),
+        "square_alt": alt,
+        "ask": prompt,
+        "note": note,
+    }
+    render = picture if file_format == "png" else typeset
+    return render("passed_on", data, dated=content.since)

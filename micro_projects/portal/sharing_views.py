@@ -1,0 +1,42 @@
+"""Views for sharing a public item as text, an image or a poster."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import Response, render_template
+
+from micro_projects.portal import sharing
+from micro_projects.portal.blueprint import bp
+from micro_projects.web.access import allow
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.context import now
+from micro_projects.web.pdf.documents import pdf
+
+
+@bp.get("/pass-on/<kind>/<code>")
+@allow("front.read")
+def pass_on(kind: str, code: str) -> Any:
+    """Show the share page for a proposal, notice or round."""
+    content = sharing.load_share_content(kind, code, now())
+    return render_template(
+        "portal/share.html", one=content, words=sharing.format_share_text(content), kind=kind, code=code
+    )
+
+
+@bp.get("/pass-on/<kind>/<code>.png")
+@allow("front.read")
+def passed_picture(kind: str, code: str) -> Any:
+    """Send an item's PNG share card, which is also used in link previews."""
+    content = sharing.load_share_content(kind, code, now())
+    with acquire_slot():
+        return Response(sharing.render_poster(content, "png"), mimetype="image/png")
+
+
+@bp.get("/pass-on/<kind>/<code>.pdf")
+@allow("front.read")
+def poster(kind: str, code: str) -> Any:
+    """Send an item's printable PDF poster."""
+    content = sharing.load_share_content(kind, code, now())
+    with acquire_slot():
+        return pdf(sharing.render_poster(content, "pdf"), code)

@@ -1,0 +1,134 @@
+"""Views for the home, community, cycle, task-list and search pages, health checks and preferences."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import Response, current_app, redirect, render_template, request, url_for
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.kernel.batch import Slug
+from micro_projects.onboarding.integrity import UNFOUNDED
+from micro_projects.onboarding.queries import is_founded
+from micro_projects.portal import current_community, large_print, pages, queries, task_list
+from micro_projects.portal.base_context import SIZE_COOKIE
+from micro_projects.portal.blueprint import bp
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.i18n.locale import COOKIE, LOCALES
+from micro_projects.web.security import same_site
+
+YEAR = 365 * 24 * 3600
+
+
+@bp.get("/")
+@allow("front.read")
+def home() -> Any:
+    """Show the home page, or its simplified version in large-print mode (长辈版)."""
+    actor = get_actor_or_none()
+    preferred = current_community.find_preferred(actor)
+    if request.cookies.get(SIZE_COOKIE) == "large":
+        template, context = "portal/large_print.html", large_print.home(actor, now(), preferred)
+    else:
+        template, context = "portal/home.html", pages.home(actor, now(), preferred)
+    if context["first"] and not preferred:
+        current_community.mark_visited(context["first"].place)
+    return render_template(template, **context)
+
+
+@bp.get("/c/<place>")
+@allow("front.read")
+def community(place: str) -> Any:
+    """Show a community's page: its current cycle, running notices and role holders."""
+    area = place_queries.community(place)
+    return render_template("portal/community.html", **pages.community(area, get_actor_or_none(), now()))
+
+
+@bp.get("/c/<place>/<cycle:year>")
+@allow("front.read")
+def cycle(place: str, year: Slug) -> Any:
+    """Show a cycle's page: stages and dates, rules, budget and links."""
+    area = place_queries.community(place)
+    return render_template("portal/cycle.html", **pages.cycle(area, year, get_actor_or_none(), now()))
+
+
+@bp.get("/c/<place>/<cycle:year>/proof")
+@allow("front.read")
+def cycle_proof(place: str, year: Slug) -> Any:
+    """Show the hash of a cycle's rules and links to its evidence, for independent verification."""
+    area = place_queries.community(place)
+    selected_cycle = cycle_queries.cycle(place, year)
+    return render_template("portal/proof.html", place=area, cycle=selected_cycle)
+
+
+@bp.get("/desk")
+@allow("front.desk")
+def desk() -> Any:
+    """Show the current user's task list."""
+    return render_template("portal/task_list.html", **task_list.build_page_context(get_actor(), now()))
+
+
+@bp.app_template_global()
+def list_resident_tasks() -> list[dict[str, Any]]:
+    """Return a resident's open tasks for the top of the inbox. Staff work from the task list instead."""
+    return task_list.list_tasks(get_actor(), now()) if get_actor().rolls else []
+
+
+@bp.get("/search")
+@allow("front.read")
+def search() -> Any:
+    """Show search results over public content."""
+    return render_template("portal/search.html", **pages.search(request.args))
+
+
+@bp.get("/help")
+@allow("front.read")
+def help_page() -> Any:
+    """Show the guides, and how to get assisted service in person (代办)."""
+    return render_template("portal/help.html", places=place_queries.communities())
+
+
+@bp.get("/healthz")
+@allow("front.read")
+def healthz() -> Any:
+    """Respond ``ok`` as a liveness probe."""
+    return Response("ok\n", mimetype="text/plain")
+
+
+@bp.get("/readyz")
+@allow("front.read")
+def readyz() -> Any:
+    """Respond 200 if the database works, a district exists and the scheduler is running; otherwise 503 with the
+    reason.
+    """
+    reason = queries.unready(current_app.extensions["unready"])
+    if not reason and not is_founded():
+        reason = UNFOUNDED
+    body = f"not ready: {reason}" if reason else "ready"
+    return Response(f"{body}\n", 503 if reason else 200, mimetype="text/plain")
+
+
+@bp.get("/robots.txt")
+@allow("front.read")
+def robots() -> Any:
+    """Send robots.txt, which excludes sign-in-only pages and search."""
+    base: str = current_app.extensions["settings"].base_url.rstrip("/")
+    closed = (f"Disallow: /{path}" for path in _NOT_INDEXED)
+    lines = ("User-agent: *", *closed, "", f"Sitemap: {base}{url_for('open_data.sitemap')}", "")
+    return Response("\n".join(lines), mimetype="text/plain")
+
+
+_NOT_INDEXED = ("account", "audit", "desk", "letters", "people", "preferences", "roll", "search", "sign-in")
+
+
+@bp.post("/preferences")
+@allow("front.preferences")
+def preferences() -> Any:
+    """Store the language and print size in cookies, then redirect back."""
+    response = redirect(same_site(request.form.get("next"), url_for("front.home")), 303)
+    if request.form.get("lang") in LOCALES:
+        response.set_cookie(COOKIE, request.form["lang"], max_age=YEAR, samesite="Lax", httponly=True)
+    if request.form.get("size") in ("normal", "large"):
+        response.set_cookie(SIZE_COOKIE, request.form["size"], max_age=YEAR, samesite="Lax", httponly=True)
+    return response

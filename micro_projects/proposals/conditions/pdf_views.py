@@ -1,0 +1,68 @@
+"""Printable consent and maintenance commitment forms."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import abort
+from flask_babel import gettext as _
+
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.proposals.blueprint import bp
+from micro_projects.proposals.conditions.rules import WRITTEN
+from micro_projects.proposals.proposal import page_queries, rules
+from micro_projects.proposals.proposal.redacted_text import redact_version
+from micro_projects.web.access import allow
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
+
+
+@bp.get("/proposals/<code>/conditions/<kind>.pdf")
+@allow("proposal.read")
+def promise_sheet(code: str, kind: str) -> Any:
+    """Download a blank consent or maintenance commitment form for a proposal as PDF."""
+    if kind not in WRITTEN:
+        abort(404)
+    return documents.send_pdf(lambda: _build_promise_document(code, kind), f"{code}-{kind}")
+
+
+def _build_promise_document(code: str, kind: str) -> Document:
+    """Build the printable consent or maintenance commitment document for a submitted proposal."""
+    details = page_queries.load_proposal_page(code)
+    proposal = details.proposal
+    require(proposal.number is not None, rules.NO_PROPOSAL)
+    text, consent = require_found(details.version, rules.NO_PROPOSAL), kind == "consent"
+    lead = (
+        _("下面这件居民提案要用到您的场地。同意的话，请在这张表上签字；有条件，请写清楚。")
+        if consent
+        else _("下面这件居民提案办好以后，需要有人长期管养。愿意承担的单位，请在这张表上签字。")
+    )
+    pieces = [
+        documents.lead(lead),
+        documents.facts(
+            [
+                (_("提案"), f"{proposal.code} {proposal.title}"),
+                (_("地点"), text.location),
+                (_("希望怎么办"), redact_version(text).wish),
+                (_("估算"), text.estimate),
+            ]
+        ),
+        documents.blanks(_("同意使用的场地和条件") if consent else _("管养什么、从哪天起、每年费用"), 4),
+        documents.signatures(
+            [
+                _("场地权利人（签字，单位盖章）") if consent else _("管养单位（盖章）"),
+                _("联系电话"),
+                _("日期"),
+            ]
+        ),
+        documents.prose(
+            _(
+                "签好以后交到%(place)s服务窗口：%(address)s，电话 %(phone)s。原件存社区，不公开。",
+                place=details.place.name,
+                address=details.place.address or "—",
+                phone=details.place.phone or "—",
+            )
+        ),
+    ]
+    title = _("场地权利人同意书") if consent else _("管养单位承诺书")
+    return Document(title, details.place.name, proposal.code, text.made_at, pieces)

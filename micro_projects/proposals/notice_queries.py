@@ -1,0 +1,109 @@
+"""Queries for whether the vote on a proposal was published and when its D3 notice released it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import (
+    ColumnElement,
+    ScalarSelect,
+    Select,
+    Text,
+    case,
+    cast,
+    exists,
+    func,
+    null,
+    select,
+)
+
+from micro_projects.community.audit_trail.models import AuditEntry, DueWork
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import select_full_notice_times
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Proposal
+
+
+def has_full_notice(kind: str) -> ColumnElement[bool]:
+    """Build the SQL condition that a full public notice of `kind` was posted since a `Proposal` entered its current
+    state.
+    """
+    return (
+        select_full_notice_times(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
+    )
+
+
+def was_notice_posted(proposal_id: int, kind: str) -> bool:
+    """Return whether a full notice of `kind` was posted since the proposal entered its current state."""
+    return bool(db.session.scalar(*_select_notice_posted(proposal_id, kind=kind)))
+
+
+@built_once
+def _select_notice_posted(proposal_id: int, *, kind: str) -> Select[bool]:
+    """Build the query for whether a full public notice of `kind` was posted since the proposal entered its current
+    state.
+    """
+    return select(has_full_notice(kind)).select_from(Proposal).filter_by(id=proposal_id)
+
+
+def select_result_release_time() -> ScalarSelect[datetime | None]:
+    """Build a subquery for when the result notice (D3) ended for a `Proposal`, which starts the approval deadline
+    (P14); NULL until then.
+
+    A late-found objection to any of its three notices blocks it again and restarts the deadline, unless that was
+    already published as overdue.
+    """
+    objected, listed = get_alias(Notice, "objected D3"), get_alias(NoticeSubject, "objected D3")
+    objections = (
+        select(Objection.state_since)
+        .join(objected, objected.id == Objection.notice_id)
+        .join(listed, listed.notice_id == objected.id)
+        .where(listed.subject_id == Proposal.id, Objection.concerns(Proposal.id))
+        .where(objected.kind.in_(("D1", "D2", "D3")))
+        .correlate(Proposal)
+    )
+    late_before = exists().where(
+        DueWork.job == "proposal.approval_overdue",
+        DueWork.key == approval_key(),
+        DueWork.due_at <= Objection.entered_at,
+    )
+    last = objections.where(~late_before.correlate(Proposal, Objection))
+    ended = last.order_by(Objection.state_since.desc()).limit(1).scalar_subquery()
+    since = case(
+        (objections.where(Objection.state.in_(OPEN_STATES)).exists(), null()),
+        (ended > NoticeSubject.released_at, ended),
+        else_=NoticeSubject.released_at,
+    )
+    return (
+        select(since)
+        .select_from(NoticeSubject)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
+        .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
+        .where(has_full_notice("D3"))  # not that of a void round
+        .order_by(Notice.id.desc())
+        .limit(1)
+        .correlate(Proposal)
+        .scalar_subquery()
+    )
+
+
+def get_result_release_time(proposal_id: int) -> datetime | None:
+    """Return when the result notice (D3) ended for the proposal, which starts its approval deadline; None if it has
+    not.
+    """
+    return db.session.scalar(*_select_release_time_by_id(proposal_id))
+
+
+@built_once
+def _select_release_time_by_id(proposal_id: int) -> Select[datetime | None]:
+    """Build the query for when the result notice (D3) ended for one proposal, which starts its approval deadline."""
+    return select(select_result_release_time()).select_from(Proposal).filter_by(id=proposal_id)
+
+
+def approval_key() -> ColumnElement[str]:
+    """Build a SQL expression for a `Proposal`'s overdue-approval job key, which changes after each voided vote."""
+    void = select(func.max(AuditEntry.id)).correlate(Proposal)
+    void = void.where(AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.void")
+    return cast(Proposal.id, Text) + func.coalesce(":" + cast(void.scalar_subquery(), Text), "")

@@ -1,0 +1,174 @@
+"""Apply redactions made in notices to proposal pages and later notices.
+
+Redacted text is matched by author, because a notice covers a whole cycle and text is copied between versions.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from sqlalchemy import select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
+from micro_projects.disclosure.redactions.rules import IN_FORCE
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal import page_queries, queries
+from micro_projects.proposals.proposal.models import (
+    NOTICES,
+    DisclosedText,
+    Proposal,
+    ProposalVersion,
+    Screening,
+)
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
+
+OWN_WORDS = tuple(name for name, about in FIELD_SPECS.items() if about.own)
+
+
+def redact_version(version: ProposalVersion) -> Text:
+    """Return a version's text with redactions applied."""
+    return redact_versions([version])[0]
+
+
+def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
+    """Return the texts of several versions with redactions applied."""
+    return [
+        redact_text(version.words, redacted)
+        for version, redacted in zip(versions, list_redacted_strings(versions), strict=True)
+    ]
+
+
+def redact_version_and_reason(
+    version: ProposalVersion, screening: Screening | None
+) -> tuple[Text, str | None]:
+    """Return a version's text and its screening reason, both with redactions applied."""
+    (redacted,), reason = list_redacted_strings([version]), screening.reason if screening else None
+    return redact_text(version.words, redacted), WITHHELD if reason and reason in redacted else reason
+
+
+def list_redacted_strings(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
+    """Return, for each proposal version, the strings by its author that were redacted from public notices.
+
+    Runs no query if the community has no redactions.
+    """
+    ids = [version.proposal_id for version in versions if version.any_withheld]
+    proposals = queries.by_ids(ids) if ids else ()
+    places = {
+        place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in proposals}
+    }
+    redacted = {proposal.id: places[proposal.place_id].get(proposal.author_id, ()) for proposal in proposals}
+    return [redacted.get(version.proposal_id, ()) for version in versions]
+
+
+def redact_text(text: Text, gone: Collection[str]) -> Text:
+    """Return the proposal text with each free-text field whose value is in `gone` (redacted strings) replaced by a
+    "withheld" placeholder.
+    """
+    replacements: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
+    return replace(text, **replacements) if replacements else text
+
+
+def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int, set[str]]:
+    """Return the proposal fields and screening reasons redacted from a community's notices, by author id."""
+    by_author: dict[int, set[str]] = {}
+    withheld = redaction_queries.withheld_in(place_id, NOTICES, states)
+    pairs = _load_field_texts(
+        [reference for facts, part in withheld for reference in _iter_field_references(facts, {"part": part})]
+    )
+    if not all(facts for facts, _part in withheld):
+        pairs += [
+            pair
+            for notice in redaction_queries.without_facts(place_id, NOTICES)
+            for pair in _infer_redacted_texts(notice)
+        ]
+    for author_id, text in pairs:
+        by_author.setdefault(author_id, set()).add(text)
+    return by_author
+
+
+def _iter_field_references(
+    facts: Mapping[str, Any], part: Mapping[str, str]
+) -> Iterator[tuple[str, int, str]]:
+    """Yield (proposal code, version number, field name) for each field in a public notice's JSON facts that refers
+    to the redacted text `part`.
+    """
+    for proposal_facts in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
+        fields = {**proposal_facts.get("text", {}), "reason": proposal_facts.get("reason")}
+        for name in (*OWN_WORDS, "reason"):
+            if fields.get(name) == part:
+                yield proposal_facts["proposal"], proposal_facts.get("version", 1), name
+
+
+def _load_field_texts(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
+    """Look up each (proposal code, version number, field name) and return its (author id, text).
+
+    The field ``reason`` is the screening reason.
+    """
+    if not references:
+        return []
+    query = (
+        select(SubjectRow.code, Proposal.author_id, Screening.reason, ProposalVersion)
+        .select_from(SubjectRow)
+        .join(Proposal, Proposal.id == SubjectRow.id)
+        .join(ProposalVersion, ProposalVersion.proposal_id == Proposal.id)
+        .outerjoin(Screening, Screening.proposal_id == Proposal.id)
+        .where(SubjectRow.kind == Proposal.KIND, SubjectRow.code.in_({code for code, _, _ in references}))
+    )
+    texts: dict[tuple[str, int, str], tuple[int, str]] = {}
+    for code, author_id, reason, version in db.session.execute(query):
+        values = {name: getattr(version, name) for name in OWN_WORDS} | {"reason": reason or ""}
+        texts |= {(code, version.number, name): (author_id, text) for name, text in values.items()}
+    return [texts[reference] for reference in references]
+
+
+def _infer_redacted_texts(notice: Notice) -> list[tuple[int, str]]:
+    """Return the (author id, text) pairs of proposal text redacted from a public notice whose facts were destroyed.
+    They are inferred from the byte sizes of its stored texts and those that remain.
+    """
+    sizes, surviving = redaction_queries.load_user_texts(notice.log_id, notice.log_index)
+    texts = _list_published_versions(notice)
+    screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
+    reasons = {id_: screening.reason for id_, screening in page_queries.screenings(screened).items()}
+    published = [
+        (author_id, text)
+        for author_id, version in texts
+        for text in (*(getattr(version, name) for name in OWN_WORDS), reasons.get(version.proposal_id) or "")
+        if len(text.encode()) in sizes
+    ]
+    missing = Counter(text for _author_id, text in published) - Counter(surviving)
+    return [pair for pair in published if pair[1] in missing]
+
+
+def _list_published_versions(notice: Notice) -> list[tuple[int, ProposalVersion]]:
+    """Return (author id, proposal version) for each text that a public notice printed.
+
+    The first notice of proposals (D1) includes those rejected at screening.
+    """
+    listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
+    subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
+    if any(subject.kind == "round" for subject in subjects):  # a result prints titles alone
+        return []
+    rows = db.session.scalars(select(DisclosedText).where(DisclosedText.notice_id == notice.id))
+    disclosed_versions = {row.proposal_id: row.version for row in rows}
+    is_first_notice = (notice.kind, notice.number) == ("D1", 1)
+    proposals = (
+        queries.received(notice.cycle_id)
+        if is_first_notice
+        else queries.by_ids([subject.id for subject in subjects])
+    )
+    authors = {proposal.id: proposal.author_id for proposal in proposals}
+    query = select(ProposalVersion).where(
+        ProposalVersion.proposal_id.in_(authors), ProposalVersion.made_at <= notice.posted_at
+    )
+    newest = {
+        version.proposal_id: version
+        for version in db.session.scalars(query.order_by(ProposalVersion.number))
+        if version.number == disclosed_versions.get(version.proposal_id, version.number)
+    }
+    return [(authors[id_], version) for id_, version in newest.items()]

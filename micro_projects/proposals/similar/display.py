@@ -1,0 +1,84 @@
+"""Display lines for similar proposals, each with a suggested next step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from micro_projects.kernel.actor import Actor
+from micro_projects.proposals.proposal.status_labels import OF_ANY_CYCLE
+from micro_projects.proposals.similar.queries import Similar
+
+_DELIBERATION_STATES = ("deliberating", "deferred")
+
+
+class Suggestion(NamedTuple):
+    """One entry in the list of similar proposals."""
+
+    title: str
+    url: str
+    told: str
+    """Its year and status."""
+    advice: str
+    way: str
+    """The link text."""
+    second: bool
+    """Whether it may be seconded here."""
+
+
+def lines(found: Iterable[Similar], me: Actor) -> list[Suggestion]:
+    """Return a display line with a suggested next step for each similar proposal."""
+    return [_build_suggestion(similar, me) for similar in found]
+
+
+def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
+    """Build the display line for a similar proposal, with advice that depends on its state and author."""
+    url = url_for("proposals.proposal", code=similar.code)
+    status = f"{_('%(year)s年', year=similar.year)} · {_(OF_ANY_CYCLE[similar.state])}"
+    if similar.author_id == actor.person_id:
+        return Suggestion(
+            similar.title, url, status, _("这是您自己提过的。"), _("查看这件提案"), second=False
+        )
+    if similar.state == "pooled" or (similar.cycle_open and similar.state == "submitted"):
+        status += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", similar.seconds)
+        return Suggestion(
+            similar.title,
+            url,
+            status,
+            _("一样的事，附议这一件，比再提一件更容易办成。"),
+            _("看全文、附议"),
+            second=True,
+        )
+    if similar.cycle_open and similar.state in _DELIBERATION_STATES:
+        advice = _("已经在商议：去讨论里补充您的想法；您的提案初审通过后，也可以提议合并。")
+        return Suggestion(similar.title, f"{url}/discussion", status, advice, _("去讨论"), second=False)
+    if similar.cycle_open and similar.state in ("seconded", "screened_in", "advanced", "on_ballot"):
+        advice = _("已经在往下办，不用再提；想补充的，可以告诉提案人或社区。")
+        return Suggestion(similar.title, url, status, advice, _("查看进展"), second=False)
+    return Suggestion(
+        similar.title,
+        url,
+        status,
+        _("以前提过，看看后来怎样了，再决定要不要提。"),
+        _("查看结果"),
+        second=False,
+    )
+
+
+def draft_lines(found: Iterable[tuple[str, str]]) -> list[Suggestion]:
+    """Return display lines for the user's own similar drafts, given as (code, title)."""
+    return [
+        Suggestion(
+            title,
+            url_for("proposals.edit", code=code),
+            _("您的草稿"),
+            _("您有一份相似的草稿还没有提交。"),
+            _("继续填写这份草稿"),
+            second=False,
+        )
+        for code, title in found
+    ]

@@ -1,0 +1,309 @@
+"""The catalogue of red flags and their evaluation for the auditor's dashboard."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.audits.flags import money_queries, money_rules, queries, rules
+from micro_projects.supervision.audits.flags.check import Check
+from micro_projects.supervision.audits.flags.check import Columns as Columns
+from micro_projects.supervision.audits.flags.limit_queries import list_splits
+from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
+from micro_projects.supervision.audits.flags.peers.cache import compare_district
+from micro_projects.supervision.audits.flags.peers.catalogue import RULES
+from micro_projects.supervision.audits.flags.peers.rows import Lead
+from micro_projects.supervision.audits.flags.period import ALL_TIME, Period, SubjectLocation, locate_subjects
+from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
+from micro_projects.supervision.audits.flags.row_keys import list_codes
+
+PROJECT = ("title", N_("项目"), "text")
+
+
+CHECKS = (
+    *MONEY,
+    Check(
+        "near_cap",
+        N_("估算贴近上限"),
+        N_("一件大工程可能拆成了几件：估算达到同类上限的97%%以上，同一年度又有名称相近的提案。"),
+        (
+            ("title", N_("提案"), "text"),
+            ("code", N_("编号"), "text"),
+            ("estimate", N_("估算"), "money"),
+            ("cap", N_("上限"), "money"),
+            ("percent", N_("占上限的百分比"), "number"),
+            ("others", N_("名称相近的提案"), "text"),
+        ),
+    ),
+    Check(
+        "limit_split",
+        N_("可能拆分以适用简易程序"),
+        N_("同一社区同一年走简易程序的几件提案，名称相近，或者提案人和地点相同，合计超过限额。"),
+        (
+            ("title", N_("提案"), "text"),
+            ("codes", N_("编号"), "text"),
+            ("total", N_("金额合计"), "money"),
+            ("limit", N_("简易程序限额"), "money"),
+        ),
+    ),
+    Check(
+        "same_firm",
+        N_("同一单位多次承接"),
+        N_("同一承接单位在同一社区签了五份以上合同，占当地合同总额四分之三以上。"),
+        (
+            ("firm", N_("承接单位"), "text"),
+            ("place", N_("社区"), "text"),
+            ("contracts", N_("合同"), "number"),
+            ("total", N_("金额合计"), "money"),
+            ("percent", N_("占当地合同总额的百分比"), "number"),
+            ("codes", N_("项目"), "text"),
+        ),
+    ),
+    Check(
+        "split",
+        N_("可能拆分合同"),
+        N_(
+            "同一单位在同一社区任何60天内没有比价的几份合同，类别相同、名称相近，每份都低于须比价的金额，合起来达到。"
+        ),
+        (
+            ("firm", N_("承接单位"), "text"),
+            ("codes", N_("项目"), "text"),
+            ("total", N_("金额合计"), "money"),
+            ("limit", N_("须比价的金额"), "money"),
+            ("first_on", N_("最早签订"), "day"),
+            ("last_on", N_("最晚签订"), "day"),
+        ),
+    ),
+    Check(
+        "varied",
+        N_("变更多"),
+        N_("生效的变更（增减都算）正好停在须经议事会的比例之内（从九成起），或者达到这个比例的三倍。"),
+        (
+            PROJECT,
+            ("contract", N_("合同金额"), "money"),
+            ("varied", N_("变更合计"), "money"),
+            ("percent", N_("占合同的百分比"), "number"),
+            ("variations", N_("次数"), "number"),
+        ),
+    ),
+    Check(
+        "dear",
+        N_("比同类项目贵"),
+        N_(
+            "单价达到名称相近的同类项目中位数的1.5倍以上；数不出数量的，总价达到2.5倍以上（至少有两个可比）。"
+        ),
+        (
+            PROJECT,
+            ("contract", N_("合同金额"), "money"),
+            ("median", N_("同类中位数"), "money"),
+            ("percent", N_("占中位数的百分比"), "number"),
+            ("similar", N_("可比项目"), "number"),
+        ),
+    ),
+    Check(
+        "paper",
+        N_("纸质票比例高"),
+        N_(
+            "一轮投票里纸质票和现场票的比例是其他各轮的两倍以上；没有其他轮次可比的，四成以上（至少20张）。只看网上和当面都能投的轮次。"
+        ),
+        (
+            ("round", N_("投票"), "text"),
+            ("votes", N_("投票人数"), "number"),
+            ("paper", N_("纸质和现场"), "number"),
+            ("percent", N_("占百分比"), "number"),
+            ("others", N_("其他各轮的百分比"), "number"),
+        ),
+    ),
+    Check(
+        "late",
+        N_("公示张贴晚"),
+        N_("公示没有在一个工作日内张贴并登记。"),
+        (
+            ("notice", N_("公示"), "text"),
+            ("posted_at", N_("发布"), "moment"),
+            ("due_at", N_("最迟应张贴"), "until"),
+            ("on_board_at", N_("登记张贴"), "moment"),
+        ),
+    ),
+    Check(
+        "last_minute",
+        N_("截止前一小时办理"),
+        N_("提交和附议有一半以上集中在征集截止前一小时，而且至少20件。"),
+        (
+            ("cycle", N_("年度"), "text"),
+            ("ends_at", N_("征集截止"), "moment"),
+            ("steps", N_("件数"), "number"),
+        ),
+    ),
+    Check(
+        "same_origin",
+        N_("从同一处开通多个账号"),
+        N_(
+            "90天内，从同一处网络开通账号或重设密码10次以上。社区活动室也会这样；请抽几位居民问问是不是本人。"
+        ),
+        (
+            ("place", N_("社区"), "text"),
+            ("accounts", N_("账号"), "number"),
+            ("first_at", N_("第一次"), "moment"),
+            ("last_at", N_("最后一次"), "moment"),
+        ),
+    ),
+    Check(
+        "combined_roles",
+        N_("一人兼任不相容的角色"),
+        N_(
+            "同一个人在同一辖区、同一时间担任应当互相制约的角色，比如管理员、财务和审计员。已经结束的也列出。"
+        ),
+        (
+            ("name", N_("姓名"), "text"),
+            ("first", N_("角色"), "text"),
+            ("second", N_("兼任的角色"), "text"),
+            ("from_on", N_("兼任开始"), "day"),
+            ("until_on", N_("兼任结束"), "day"),
+        ),
+    ),
+    Check(
+        "apart",
+        N_("验收和评价相差大"),
+        N_("一次验收合格，但认为问题已解决的居民不到实施细则要求的比例（至少10人回答）。"),
+        (PROJECT, ("answers", N_("回答"), "number"), ("percent", N_("认为已解决的百分比"), "number")),
+    ),
+    *RULES,
+)
+"""All red flags: the fixed rules of `_apply_fixed_rules`, then the peer comparisons."""
+LEFT = ("bank", "hasty")
+"""Flags about money that has already been paid out."""
+
+
+@dataclass(frozen=True, slots=True)
+class Flag:
+    """A red-flag check with the rows it found; no rows means nothing stood out."""
+
+    check: Check
+    rows: Sequence[Any]
+
+    @property
+    def is_full(self) -> bool:
+        """Whether the rows fill the space that the dashboard gives a flag."""
+        return len(self.rows) >= rules.MOST
+
+
+@dataclass(frozen=True, slots=True)
+class FlagResults:
+    """The evaluated flags, and the district's subjects by code."""
+
+    flags: list[Flag]
+    only_newest: list[tuple[str, int]]
+    """Always empty: every record is examined."""
+    subjects: Mapping[str, SubjectLocation] = field(default_factory=dict)
+    cached_at: datetime | None = None
+    """When the peer comparisons were computed, if they come from the cache."""
+
+
+def evaluate_flags(
+    paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only: str = ""
+) -> FlagResults:
+    """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries."""
+    checks = [check for check in CHECKS if only in ("", check.code)]
+    subjects = locate_subjects(period)
+    active = {code for code, location in subjects.items() if location.active}
+    rows: dict[str, Sequence[Any]] = {}
+    compared_at = now
+    if any(check not in RULES for check in checks):
+        for code, flag_rows in _apply_fixed_rules(paths, now, period).items():
+            rows[code] = [
+                row for row in flag_rows if period == ALL_TIME or _is_in_period(row, period, active)
+            ]
+    if any(check in RULES for check in checks):
+        audited = {code: subjects[code] for code in active if subjects[code].path.startswith(tuple(paths))}
+        everywhere, compared_at = compare_district(period, active, now)
+        for code, leads in everywhere.items():
+            rows[code] = [linked for lead in leads if (linked := _link_lead(lead, audited))]
+    flags = sorted((Flag(check, rows[check.code]) for check in checks), key=_rank_flag)
+    return FlagResults(flags, [], subjects, compared_at if compared_at < now else None)
+
+
+def _link_lead(lead: Lead, audited: Mapping[str, SubjectLocation]) -> Lead | None:
+    """Return the lead linked to its first audited subject, or None if it has none."""
+    for code in lead.subjects:
+        if location := audited.get(code):
+            return (
+                lead._replace(about=code)
+                if location.kind == "cycle"
+                else lead._replace(url=f"/{location.kind}s/{code}")
+            )
+    return None
+
+
+def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
+    """Return whether a fixed rule's row falls in the period, by its own date or else by its subjects."""
+    for name in ("booked_on", "released_at", "posted_at", "ends_at", "last_at"):
+        if when := getattr(row, name, None):
+            return period.includes(when)
+    if isinstance(row, money_rules.ExplainedMonth):
+        return f"{period.since:%Y-%m}" <= row.month[-7:] <= f"{period.until:%Y-%m}"
+    if isinstance(row, CombinedRoles):
+        return row.from_on <= period.until and (row.until_on or period.until) >= period.since
+    return not active.isdisjoint(list_codes(row))
+
+
+def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> dict[str, Sequence[Any]]:
+    """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
+    rulesets, windows = queries.cycles(paths)
+    projects, with_earlier_costs, signed = queries.load_projects_and_contracts(paths, rulesets)
+    money = money_queries.load_financial_rows(paths, now)
+    channels, last_minute = queries.counts(paths, windows)
+    notices = queries.list_notice_postings(paths)
+    late, posted_last_minute = queries.find_late_postings(notices, now)
+    return {
+        "bank": money.lines,
+        "explained": money_queries.find_explained_months(paths),
+        "hasty": money_rules.hasty(money.payments),
+        "same_ratio": money_rules.same_ratio(money.bids),
+        "in_turn": money_rules.find_bid_rotations(money.bids),
+        "hung": posted_last_minute,
+        "near_cap": queries.near_cap(paths, rulesets),
+        "limit_split": list_splits(paths, rulesets),
+        "same_firm": rules.find_dominant_contractors(signed),
+        "split": rules.split(signed),
+        "varied": rules.find_suspicious_variations(signed),
+        "dear": rules.find_expensive_projects(with_earlier_costs),
+        "paper": rules.find_high_paper_shares(channels),
+        "late": late,
+        "last_minute": last_minute,
+        "same_origin": queries.same_origin(paths, period.ends_at, period.starts_at),
+        "combined_roles": list_combined_roles(paths),
+        "apart": rules.find_accepted_but_unsolved(projects),
+    }
+
+
+def _rank_flag(flag: Flag) -> tuple[int, float]:
+    """Return a sort key: flags about paid-out money first, by amount, then the others by deviation from peers."""
+    paid = max((abs(row.amount.fen) for row in flag.rows if flag.check.code in LEFT), default=0)
+    return -paid, -max((getattr(row, "deviation", None) or 0 for row in flag.rows), default=0)
+
+
+_PAGE = re.compile(r"/(project|proposal|round)s/([^/]+)(?:/payments/([0-9]+))?")
+_PAYMENT = re.compile(r"(.+)-P([0-9]+)")
+_OF_CYCLE = ("-C1", "-D1", "-D2", "-D3", "-E8")
+"""Code suffixes of notices that belong to a cycle rather than a project."""
+
+
+def subject(row: Any) -> dict[str, str]:
+    """Return the URL arguments that prefill an auditor's new finding about a red-flag row; empty if the row has no
+    subject.
+    """
+    if page := _PAGE.match(getattr(row, "url", "")):
+        url_args = {"kind": page[1], "code": page[2]}
+        return url_args | ({"payment": page[3]} if page[3] else {})
+    if payment := _PAYMENT.match(getattr(row, "names", "").partition(" ")[0]):
+        return {"kind": "project", "code": payment[1], "payment": payment[2]}
+    if notice := getattr(row, "notice", ""):
+        of_project = notice.removeprefix(row.owner).partition(".")[0] not in _OF_CYCLE
+        return {"kind": "project" if of_project else "cycle", "code": row.owner}
+    code = getattr(row, "about", "") or getattr(row, "cycle", "")
+    return {"kind": "cycle", "code": code} if code else {}

@@ -1,0 +1,200 @@
+"""Views for auditors: the red-flag dashboard, the audit trail and unmasking."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any
+
+from flask import make_response, render_template, request
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.views import build_file_response
+from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.refusal import Refused, require, require_found
+from micro_projects.supervision.audits import forms, queries, rules
+from micro_projects.supervision.audits.action_labels import catalogue as action_label_catalogue
+from micro_projects.supervision.audits.blueprint import bp
+from micro_projects.supervision.audits.flags import audit_trail_queries, catalogue, unmask_actions
+from micro_projects.supervision.audits.flags import rules as flag_rules
+from micro_projects.supervision.audits.flags.examination_queries import attach_notes
+from micro_projects.supervision.audits.flags.lead_views import read_selection
+from micro_projects.supervision.audits.machine import STATES, TONES
+from micro_projects.supervision.oversight import rules as oversight_rules
+from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
+from micro_projects.web import paging
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal, format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE, get_place_name
+from micro_projects.web.transactions import begin_write
+
+MOST_OPEN = 20
+"""The maximum running audits, and open findings, listed per area."""
+
+
+@bp.get("/audit")
+@allow("audit.read")
+def desk() -> Any:
+    """Show the auditor's dashboard of red flags, running audits and open findings, optionally narrowed by
+    ``place``, ``since`` and ``until``.
+    """
+    selection = read_selection()
+    paths, areas = (
+        selection.paths,
+        place_queries.below(audit_trail_queries.list_audited_paths(get_actor()), grids=False),
+    )
+    selection.form.place.choices = [
+        SelectChoice("", _("全部")),
+        *(SelectChoice(area.code, f"{get_place_name(area)} {area.code}") for area in areas),
+    ]
+    results = catalogue.evaluate_flags(paths, now(), selection.period)
+    findings = [
+        finding for path in paths for finding in finding_queries.below(path, MOST_OPEN, open_only=True)
+    ]
+    return render_template(
+        "supervision/audits/flags/dashboard.html",
+        **selection.context,
+        chosen=selection.place,
+        form=selection.form,
+        flags=results.flags,
+        entries=attach_notes(results.flags, get_actor()),
+        cached_at=results.cached_at,
+        most=flag_rules.MOST,
+        quiet=[_(flag.check.name) for flag in results.flags if not flag.rows],
+        audits=[
+            audit_row for path in paths for audit_row in queries.listed(path, 0, MOST_OPEN, running=True)
+        ],
+        audit_states=STATES,
+        audit_tones=TONES,
+        findings=findings,
+        more_findings=len(findings) >= MOST_OPEN,
+        states=FINDING_STATES,
+        tones=FINDING_TONES,
+        rules=oversight_rules,
+        now=now(),
+    )
+
+
+@bp.get("/audit/journal")
+@allow("audit.read")
+def journal() -> Any:
+    """Show the filtered audit trail of the user's audited areas, newest first."""
+    form = forms.Filter(request.args)
+    form.validate()
+    filters = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
+    rows = audit_trail_queries.list_entries(
+        audit_trail_queries.list_audited_paths(get_actor()),
+        paging.after_id(),
+        paging.SIZE + 1,
+        **filters,
+        since=_to_midnight(form.since.data),
+        until=_to_midnight(form.until.data, 1),
+    )
+    url_args = {
+        key: value
+        for key, value in request.args.items()
+        if key in ("act", "code", "since", "until") and value
+    }
+    page = paging.page(rows, lambda row: row.id)
+    return render_template(
+        "supervision/audits/flags/audit_trail.html",
+        form=form,
+        page=page,
+        kept=url_args,
+        after=paging.after(),
+        words=action_label_catalogue.WORDS,
+    )
+
+
+def _to_midnight(day: date | None, days_later: int = 0) -> datetime | None:
+    """Return local midnight `days_later` days after `day`, or None if the day is missing or out of range."""
+    if day is None or not date(2000, 1, 1) <= day <= date(9000, 1, 1):
+        return None
+    return midnight(day, ZONE, days_later)
+
+
+@bp.get("/audit/journal/<int:number>")
+@allow("audit.read")
+def entry(number: int) -> Any:
+    """Show one audit-trail entry with the form for unmasking its actor."""
+    return _render_entry_page(number, forms.Unmask())
+
+
+def _render_entry_page(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
+    """Render an audit-trail entry's page, with the unmasked `name` or the errors in `extra`."""
+    line = audit_trail_queries.get_entry(audit_trail_queries.list_audited_paths(get_actor()), number)
+    return render_template(
+        "supervision/audits/flags/entry.html",
+        line=line,
+        form=form,
+        name=name,
+        extra=list(extra),
+        words=action_label_catalogue.WORDS,
+    )
+
+
+@bp.post("/audit/journal/<int:number>")
+@allow("audit.unmask")
+def unmask(number: int) -> Any:
+    """Reveal the real name of an audit-trail entry's actor, in this response only, and record the access."""
+    form = forms.Unmask()
+
+    def reveal_name(at: datetime) -> str:
+        """Record the unmasking and return the actor's real name."""
+        line = audit_trail_queries.get_entry(audit_trail_queries.list_audited_paths(get_actor()), number)
+        person, place = (
+            require_found(line.person_id, rules.NO_PERSON),
+            audit_trail_queries.place_of(line, get_actor()),
+        )
+        return unmask_actions.unmask_person(get_actor(), place, person, form.reason.data, at)
+
+    return handle_form(
+        form,
+        reveal_name,
+        lambda refused: _render_entry_page(number, form, extra=format_refusal_lines(refused)),
+        lambda name: make_response(_render_entry_page(number, form, name=name)),
+        within=begin_write,
+    )
+
+
+@bp.get("/audit/files")
+@allow("audit.read")
+def hidden_files() -> Any:
+    """List the non-public files in the user's audited areas."""
+    return _render_hidden_files()
+
+
+def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
+    """Return the list of non-public files with any error, and the HTTP status."""
+    paths = audit_trail_queries.list_audited_paths(get_actor())
+    handled = [holding.path for holding in get_actor().bound_by if holding.role in rules.HANDLES]
+    rows = audit_trail_queries.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
+    page = render_template(
+        "supervision/audits/flags/hidden_files.html",
+        page=paging.page(rows, lambda row: row.id),
+        after=paging.after(),
+        matters=audit_trail_queries.map_service_request_codes(rows),
+        withheld=audit_trail_queries.of_withheld(rows),
+        why=(format_refusal(refused) if refused else ""),
+    )
+    return page, status
+
+
+@bp.post("/audit/files/<token>")
+@allow("audit.unmask")
+def open_file(token: str) -> Any:
+    """Send a non-public file to an auditor, recording the access and its reason."""
+    form = forms.Unmask()
+    try:
+        require(not form.reason.data or form.reason.validate(form), rules.REASON_TOO_LONG)
+        with begin_write() as at:
+            row = unmask_actions.unmask_file(get_actor(), token, form.reason.data or "", at)
+    except Refused as refused:
+        if refused.refusal.status == 404:
+            raise
+        return _render_hidden_files(refused, refused.refusal.status)
+    return build_file_response(row, on_record=True)

@@ -1,0 +1,195 @@
+"""Staff views for collecting evaluation answers by phone, on paper and at the counter."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from flask import render_template, request, url_for
+
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.parties import require_no_conflict_of_interest
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused, require, require_found
+from micro_projects.supervision.evaluations import answer_actions, printing, queries, rules
+from micro_projects.supervision.evaluations.answer_actions import CALL_AGAIN
+from micro_projects.supervision.evaluations.blueprint import bp
+from micro_projects.supervision.evaluations.forms import Answer, StaffAnswerForm
+from micro_projects.voting.ballots.pages import build_uncached_response
+from micro_projects.voting.codes.printing import build_pdf_response
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import begin_write
+
+
+def _load_permitted_evaluation(code: str) -> tuple[Project, Evaluation]:
+    """Return the project and its newest evaluation.
+
+    Raises `Refused` if there is none or the current user may not record its answers.
+    """
+    project = project_queries.project(code)
+    permit(get_actor(), "evaluation.record", project.place_id, project.path)
+    require_no_conflict_of_interest(get_actor(), project)
+    return project, require_found(queries.newest(project.id), rules.NOT_ASKING)
+
+
+@bp.get("/projects/<code>/evaluation/asked")
+@allow("evaluation.record")
+def asked(code: str) -> Any:
+    """List the invited residents, with masked names, and whether each has answered."""
+    return _render_invitees_by_code(code)
+
+
+def _render_invitees_by_code(code: str, refused: Refused | None = None) -> Any:
+    """Check permission and return the invitee list page for project `code`, with any error."""
+    return _render_invitees(*_load_permitted_evaluation(code), refused)
+
+
+def _render_invitees(project: Project, evaluation: Evaluation, refused: Refused | None) -> Any:
+    """Return the invitee list page with any error, and the HTTP status."""
+    page = render_template(
+        "supervision/evaluations/asked.html",
+        project=project,
+        made=evaluation,
+        lines=queries.list_invitees(evaluation.id),
+        channels=rules.CHANNELS,
+        open=evaluation.closed_at is None and now() < evaluation.closes_at,
+        refused=format_refusal_lines(refused),
+    )
+    return page, refused.refusal.status if refused else 200
+
+
+@bp.post("/projects/<code>/evaluation/call")
+@allow("evaluation.record")
+def next_call(code: str) -> Any:
+    """Assign the current user the next resident to phone and redirect to the call page."""
+    project = project_queries.project(code)
+    return handle_form(
+        None,
+        lambda at: answer_actions.give_call(get_actor(), project, at),
+        lambda refused: _render_invitees_by_code(code, refused),
+        url_for("evaluations.call", code=code),
+    )
+
+
+@bp.get("/projects/<code>/evaluation/call")
+@allow("evaluation.record")
+def call(code: str) -> Any:
+    """Show the call page: the assigned resident's phone number and the two questions."""
+    return _render_call_page(code, Answer(formdata=None))
+
+
+def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -> Any:
+    """Return the uncached page for phoning a resident about project `code`'s evaluation, or the invitee list if no
+    call is assigned to the current user.
+    """
+    project, evaluation = _load_permitted_evaluation(code)
+    invitation = queries.being_called(evaluation.id, get_actor().id, now() - CALL_AGAIN)
+    if invitation is None:
+        return _render_invitees(project, evaluation, refused)
+    if _read_submitted_rank() not in (
+        None,
+        invitation.rank,
+    ):  # the submitted answers belong to another resident
+        form = Answer(formdata=None)
+    person = db.session.get_one(RollEntry, invitation.entry_id).person_id
+    page = render_template(
+        "supervision/evaluations/call.html",
+        project=project,
+        one=invitation,
+        name=db.session.get_one(Person, person).public_name,
+        phone=people_queries.secret(person, "phone"),
+        form=form,
+        extra=format_refusal_lines(refused),
+    )
+    return build_uncached_response(page, refused.refusal.status if refused else 200)
+
+
+def _read_submitted_rank() -> int | None:
+    """Return the draw rank of the resident for whom the submitted evaluation phone-call form was shown, or None."""
+    return parse_integer(request.form.get("rank", ""))
+
+
+@bp.post("/projects/<code>/evaluation/call/note")
+@allow("evaluation.record")
+def note_call(code: str) -> Any:
+    """Record the outcome of a call and move on to the next resident."""
+    project, form, outcome = project_queries.project(code), Answer(), request.form.get("outcome", "answered")
+    spoke = outcome not in ("unreached", "declined")
+
+    def save_outcome(at: datetime) -> None:
+        """Record the submitted call outcome and any answers."""
+        result, answers = ("answered", form.said()) if spoke else (outcome, None)
+        answer_actions.note_call(get_actor(), project, result, answers, at, rank=_read_submitted_rank())
+
+    def next_call(_: None) -> str:
+        """Assign the next call and return its URL, or the invitee list's URL if none is left."""
+        try:
+            with begin_write() as at:
+                answer_actions.give_call(get_actor(), project, at)
+        except Refused:  # nobody left to call
+            return url_for("evaluations.asked", code=code)
+        return url_for("evaluations.call", code=code)
+
+    return handle_form(
+        form if spoke else None, save_outcome, partial(_render_call_page, code, form), next_call
+    )
+
+
+@bp.post("/projects/<code>/evaluation/slips")
+@allow("evaluation.record")
+def slips(code: str) -> Any:
+    """Send a PDF of questionnaires for invited residents who have not answered. It is not stored."""
+    project, evaluation = _load_permitted_evaluation(code)
+    recipients = queries.list_pending_invitees(evaluation.id) if evaluation.closed_at is None else []
+    try:
+        require(recipients, rules.NOTHING_TO_PRINT)
+        file = printing.slips(project, evaluation, recipients, now())
+        with begin_write() as at:
+            answer_actions.print_slips(get_actor(), project, evaluation, len(recipients), at)
+    except Refused as refused:
+        return _render_invitees_by_code(code, refused)
+    return build_pdf_response(file, f"{code}-evaluation-{evaluation.number}")
+
+
+@bp.get("/projects/<code>/evaluation/enter")
+@allow("evaluation.record")
+def entering(code: str) -> Any:
+    """Show the form for entering a paper questionnaire or an answer given at the counter."""
+    return _render_entry_form(code, StaffAnswerForm(formdata=None))
+
+
+@bp.post("/projects/<code>/evaluation/enter")
+@allow("evaluation.record")
+def enter(code: str) -> Any:
+    """Record one answer entered by staff and redirect to a blank form."""
+    project, form = project_queries.project(code), StaffAnswerForm()
+    return handle_form(
+        form,
+        lambda at: answer_actions.record(get_actor(), project, form.who.data, form.said(), at),
+        lambda refused: _render_entry_form(code, form, refused),
+        url_for("evaluations.entering", code=code, entered=1),
+    )
+
+
+def _render_entry_form(code: str, form: StaffAnswerForm, refused: Refused | None = None) -> str:
+    """Render the answer entry form with counts by channel and any error."""
+    project, evaluation = _load_permitted_evaluation(code)
+    return render_template(
+        "supervision/evaluations/enter.html",
+        project=project,
+        made=evaluation,
+        form=form,
+        extra=format_refusal_lines(refused),
+        entered=request.method != "POST" and "entered" in request.args,
+        counts=queries.count_by_channel(evaluation.id),
+        open=evaluation.closed_at is None and now() < evaluation.closes_at,
+    )

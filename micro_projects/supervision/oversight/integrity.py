@@ -1,0 +1,62 @@
+"""Consistency checks: supervisors were drawn and are independent (invariant 9); recoveries are in the ledger (8)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from sqlalchemy import and_, exists, or_, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.income_reversals.queries import of_cycle
+from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.payments.models import Recovery
+from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.check_result import Finding
+from micro_projects.supervision.oversight.models import Supervisor
+
+CHECK = "9 three people"
+
+
+def seats() -> Iterator[Finding]:
+    """Yield a finding for each supervisor who is the project's author or contractor, or was not drawn for it."""
+    contracts_for = exists().where(
+        Award.project_id == Supervisor.project_id,
+        Award.cancelled_at.is_(None),
+        Award.contractor_id == Contractor.id,
+        Contractor.person_id == Supervisor.person_id,
+        Supervisor.state == "serving",
+    )
+    drawn = exists().where(
+        RandomDraw.id == Supervisor.lot_id,
+        RandomDraw.drawn_at.is_not(None),
+        RandomDraw.purpose == "supervisors",
+        RandomDraw.subject_id == Supervisor.project_id,
+        DrawEntrant.lot_id == RandomDraw.id,
+        DrawEntrant.member_id == Supervisor.person_id,
+    )
+    query = (
+        select(SubjectRow.code, Supervisor.person_id)
+        .join(Project, Project.id == Supervisor.project_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(or_(Project.author_id == Supervisor.person_id, and_(contracts_for), ~drawn))
+    )
+    for code, person in db.session.execute(query):
+        yield Finding(CHECK, f"project {code}: person {person} may not supervise it")
+
+
+def check_recoveries() -> Iterator[Finding]:
+    """Yield a finding for each recovery whose amount differs from its postings."""
+    query = select(SubjectRow.code, Recovery.amount, Posting).join_from(Recovery, Posting)
+    rows = db.session.execute(query.join(SubjectRow, SubjectRow.id == Recovery.finding_id)).all()
+    cycles = {posting.cycle_id for _, _, posting in rows}
+    posted = {entry.first.posting.id: entry.amount for cycle in cycles for entry in of_cycle(cycle)}
+    for code, amount, posting in rows:
+        if posting.act != "reclaim" or posted.get(posting.id, posting.amount) != amount:
+            yield Finding("8 ledger", f"finding {code}: its recovery differs from posting {posting.number}")
+
+
+CHECKS = (seats, check_recoveries)

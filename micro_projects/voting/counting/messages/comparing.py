@@ -1,0 +1,126 @@
+"""Sentences comparing the counting rules: an overall headline, then each rule against the first."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from micro_projects.kernel.refusal import N_
+from micro_projects.voting.counting.comparing import (
+    Difference,
+    Outcome,
+    difference,
+    find_always_funded,
+    list_sometimes_funded,
+)
+from micro_projects.voting.counting.messages.formatter import Formatter
+from micro_projects.voting.counting.rule_types import Rule
+
+NAMES = {
+    "greedy": N_("按得票排，放不下的跳过"),
+    "greedy_no_skip": N_("按得票排，放不下就停"),
+    "greedy_threshold": N_("按得票排，至少 %(least)s"),
+    "mes": N_("均等份额"),
+    "mes_add1": N_("均等份额，逐步加高"),
+    "mes+greedy": N_("均等份额，余款再按得票"),
+    "mes_add1+greedy": N_("均等份额，逐步加高，余款再按得票"),
+}
+STOPS_AT_LEAST = N_("按得票排，放不下就停，至少 %(least)s")
+IN_POINTS = {
+    NAMES["greedy"]: N_("按得分排，放不下的跳过"),
+    NAMES["greedy_no_skip"]: N_("按得分排，放不下就停"),
+    NAMES["greedy_threshold"]: N_("按得分排，至少 %(least)s"),
+    NAMES["mes+greedy"]: N_("均等份额，余款再按得分"),
+    NAMES["mes_add1+greedy"]: N_("均等份额，逐步加高，余款再按得分"),
+    STOPS_AT_LEAST: N_("按得分排，放不下就停，至少 %(least)s"),
+}
+"""Rule names to use instead for ranked and points ballots."""
+SAME = N_("同一批选票，%(rules)s 种规则选出的项目完全一样。")
+DIFFER = N_("同一批选票，%(rules)s 种规则有 %(results)s 种结果：%(some)s要看用哪种规则。")
+ALWAYS = N_("%(count)s 个项目不论哪种规则都入选。")
+NEVER = N_("没有哪个项目是不论哪种规则都入选的。")
+MANY = N_("%(some)s等 %(count)s 个项目")
+SHOWN = 3
+"""Maximum number of projects named in a sentence."""
+LIKE = N_("和“%(rule)s”选出的项目一样。")
+MORE = N_("比“%(base)s”多选%(more)s。")
+FEWER = N_("比“%(base)s”少选%(fewer)s。")
+BOTH = N_("比“%(base)s”多选%(more)s，少选%(fewer)s。")
+WHY = {
+    "too_dear": N_("轮到“%(name)s”时还剩 %(remaining)s，不够它的 %(cost)s。"),
+    "after_stop": N_("排在前面的“%(by)s”放不下，从那里起不再往下选，轮不到“%(name)s”。"),
+    "below_threshold": N_("“%(name)s”得%(score)s，不到最低的%(needed)s。"),
+    "excluded": N_("“%(name)s”和已经入选的“%(by)s”同属一组，一组最多选一个。"),
+    "poor": N_("选“%(name)s”的人，份额合起来只有 %(behind)s，不够它的 %(cost)s。"),
+    "spent": N_("选“%(name)s”的人，份额合起来有 %(behind)s，花在别的项目上以后，凑不够它的 %(cost)s。"),
+}
+
+
+def rule_name(rule: Rule, form: str, voice: Formatter) -> str:
+    """Return a counting rule's display name, including its threshold if it has one."""
+    threshold = "" if rule.min_score is None else voice.figure(rule.min_score, form)
+    msgid = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and threshold else NAMES[rule.name]
+    return voice.say(msgid if form == "approval" else IN_POINTS.get(msgid, msgid), least=threshold)
+
+
+def headline(outcomes: Sequence[Outcome], voice: Formatter) -> str:
+    """Return one or two sentences summarising how the rules' winners differ."""
+    sometimes_funded, always_funded = list_sometimes_funded(outcomes), find_always_funded(outcomes)
+    rules = str(len(outcomes))
+    if not sometimes_funded:
+        return voice.say(SAME, rules=rules)
+    results = str(len({outcome.like for outcome in outcomes}))
+    sentence = voice.say(
+        DIFFER, rules=rules, results=results, some=_format_project_list(sometimes_funded, voice)
+    )
+    return voice.text(
+        [sentence, voice.say(ALWAYS, count=str(len(always_funded))) if always_funded else voice.say(NEVER)]
+    )
+
+
+def _format_project_list(projects: Sequence[str], formatter: Formatter) -> str:
+    """Format a list of project names, shortening it to `SHOWN` names and a count if it is longer."""
+    if len(projects) <= SHOWN:
+        return formatter.list(projects)
+    return formatter.say(MANY, some=formatter.list(projects[:SHOWN]), count=str(len(projects)))
+
+
+def describe_difference(outcomes: Sequence[Outcome], at: int, voice: Formatter) -> str:
+    """Return sentences on how the winners of the counting rule at index `at` differ from the first rule's, and why;
+    empty for the first itself.
+    """
+    outcome = outcomes[at]
+    if at == 0:
+        return ""
+    if outcome.like != at:
+        same_outcome = outcomes[outcome.like]
+        return voice.say(LIKE, rule=rule_name(same_outcome.rule, outcome.counted.data.form, voice))
+    diff = difference(outcomes[0], outcome)
+    base = rule_name(outcomes[0].rule, outcome.counted.data.form, voice)
+    if not diff.fewer:
+        return voice.say(MORE, base=base, more=_format_project_list(diff.more, voice))
+    lost = _format_project_list(diff.fewer, voice)
+    if not diff.more:
+        sentence = voice.say(FEWER, base=base, fewer=lost)
+    else:
+        sentence = voice.say(BOTH, base=base, more=_format_project_list(diff.more, voice), fewer=lost)
+    return voice.text([sentence, _explain_lost_project(outcome, diff, voice)])
+
+
+def _explain_lost_project(outcome: Outcome, diff: Difference, formatter: Formatter) -> str:
+    """Return the sentence explaining why this rule does not fund the highest-scoring project that it loses."""
+    step, form = diff.turn, outcome.counted.data.form
+    assert step is not None
+    cost = next(project.cost for project in outcome.counted.data.projects if project.id == step.project)
+    case: str = step.outcome
+    if case == "unaffordable":
+        case = "poor" if diff.behind is not None and diff.behind < cost else "spent"
+    return formatter.say(
+        WHY[case],
+        name=formatter.name(step.project),
+        cost=formatter.money(cost),
+        remaining=formatter.money(step.remaining),
+        by=formatter.name(step.by),
+        score=formatter.figure(outcome.counted.scores[step.project], form),
+        needed="" if diff.needed is None else formatter.figure(diff.needed, form),
+        behind="" if diff.behind is None else formatter.money(diff.behind),
+    )

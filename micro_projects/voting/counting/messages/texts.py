@@ -1,0 +1,216 @@
+"""Turn explanations into sentences for residents, most important first.
+
+Messages are Chinese ids with named placeholders. The caller injects `translate`, so this package needs no
+translation library.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from types import MappingProxyType
+
+from micro_projects.kernel.refusal import N_
+from micro_projects.voting.counting.explanations.explanation_data import Explanation
+from micro_projects.voting.counting.messages import shares
+from micro_projects.voting.counting.messages.formatter import Formatter, Translate
+from micro_projects.voting.counting.messages.method import RULE, TIE_RULE, Method, describe_method, method
+from micro_projects.voting.counting.ties import Tie
+
+__all__ = [
+    "RULE",
+    "TIE_RULE",
+    "Formatter",
+    "Method",
+    "Translate",
+    "describe_method",
+    "describe_projects",
+    "method",
+    "sentences",
+    "tie_sentence",
+]
+
+OUTCOME = {
+    "funded": N_(
+        "“%(name)s”入选：得 %(score)s，排第 %(rank)s 位；需要 %(cost)s，轮到它时还剩 %(remaining)s，够用。"
+    ),
+    "funded_over": N_(
+        "“%(name)s”入选：得 %(score)s，排第 %(rank)s 位；需要 %(cost)s，轮到它时还剩 %(remaining)s，"
+        "超出的 %(over_by)s 由预备金支付，它是最后一个入选的项目。"
+    ),
+    "too_dear": N_(
+        "“%(name)s”没有入选：得 %(score)s，排第 %(rank)s 位；需要 %(cost)s，轮到它时只剩 %(remaining)s，"
+        "差 %(shortfall)s。"
+    ),
+    "after_stop": N_(
+        "“%(name)s”没有入选：得 %(score)s，排第 %(rank)s 位；排在前面的“%(blocked_by)s”剩下的钱不够，"
+        "按规则从那里起不再往下选。"
+    ),
+    "excluded": N_(
+        "“%(name)s”没有入选：得 %(score)s，排第 %(rank)s 位；它和“%(excluded_by)s”同属“%(group)s”一组，"
+        "一组最多选一个，后者排在前面，已经入选。"
+    ),
+    "below_threshold": N_(
+        "“%(name)s”没有入选：得 %(score)s，最低要 %(threshold)s，差 %(missed_by)s；排第 %(rank)s 位，需要 %(cost)s。"
+    ),
+    "withdrawn": N_("“%(name)s”没有入选：投票后已经撤回，不参加资金分配；得 %(score)s。"),
+}
+TIED = N_("它和%(others)s并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目也一样。")
+TIE_DECIDED = N_("它和%(others)s并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目会不同。")
+TIE_OPEN = N_("它和%(others)s并列，要由公开抽签定先后；还没有抽签，以上只是暂定结果。")
+SOME_DECIDED = N_(
+    "它和%(others)s中的一个或几个并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目会不同。"
+)
+SOME_OPEN = N_("它和%(others)s中的一个或几个并列，要由公开抽签定先后；还没有抽签，以上只是暂定结果。")
+"""Used under Equal Shares, where one report may cover a chain of several ties."""
+ABOVE = N_("排在它前面入选的有：%(projects)s。")
+STILL = N_("其他都不变，它的费用最高到 %(highest)s 都会入选。")
+OTHERWISE = {
+    (True, True): N_("其他都不变，%(more)s，它就会入选；费用不高于 %(highest)s，它也会入选。"),
+    (True, False): N_("其他都不变，%(more)s，它就会入选；只降低费用，降到多少都不会入选。"),
+    (False, True): N_(
+        "其他都不变，费用不高于 %(highest)s，它就会入选；费用不变的话，投过票的人全都选它也不会入选。"
+    ),
+    (False, False): N_("其他都不变，投过票的人全都选它，它也不会入选；只降低费用，降到多少都不会入选。"),
+}
+"""Counterfactual messages, keyed by (more votes would fund it, a lower cost would fund it)."""
+BEYOND = {
+    True: N_("其他都不变，费用不高于 %(highest)s，它就会入选；它的费用超过整笔预算，票再多也不会入选。"),
+    False: N_("它的费用超过整笔预算（%(budget)s），票再多也不会入选。"),
+}
+"""Messages for a project that costs more than the whole budget, keyed by whether a lower cost would fund it."""
+AS_FOUND = {
+    STILL: N_("其他都不变，它的费用是 %(highest)s 时会入选。"),
+    OTHERWISE[True, True]: N_("其他都不变，%(more)s，它就会入选；费用降到 %(highest)s，它也会入选。"),
+    OTHERWISE[True, False]: N_("其他都不变，%(more)s，它就会入选；没有找到能让它入选的更低费用。"),
+    OTHERWISE[False, True]: N_(
+        "其他都不变，费用降到 %(highest)s，它就会入选；费用不变的话，投过票的人全都选它也不会入选。"
+    ),
+    OTHERWISE[False, False]: N_(
+        "其他都不变，投过票的人全都选它，它也不会入选；没有找到能让它入选的更低费用。"
+    ),
+    BEYOND[True]: N_(
+        "其他都不变，费用降到 %(highest)s，它就会入选；它的费用超过整笔预算，票再多也不会入选。"
+    ),
+}
+"""Weaker wordings for a cost found by search: a lower cost may not be funded, and a funded one may have been
+missed.
+"""
+TIE_REPORT = N_(
+    "%(order)s 得分相同（%(score)s）：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
+)
+TIE_ALIKE = N_("%(order)s 并列：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。")
+TIES_AMONG = N_(
+    "%(order)s 之间有一处或几处并列：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
+)
+Winners = Mapping[int, Explanation]
+"""Under Equal Shares, purchase number → the bought project's explanation."""
+
+
+def describe_projects(explanations: Iterable[Explanation], voice: Formatter) -> dict[str, list[str]]:
+    """Return the explanatory sentences for every project of a count, by project id."""
+    all_explanations = list(explanations)
+    winners = index_by_purchase(all_explanations)
+    return {explanation.project: sentences(explanation, voice, winners) for explanation in all_explanations}
+
+
+def index_by_purchase(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
+    """Map each Equal Shares purchase number (from 1) to the bought project's explanation."""
+    return {
+        explanation.shares.round: explanation
+        for explanation in explanations
+        if explanation.shares and explanation.shares.course == "bought" and explanation.shares.round
+    }
+
+
+def sentences(plain: Explanation, voice: Formatter, winners: Winners = MappingProxyType({})) -> list[str]:
+    """Return one project's explanation as sentences, most important first."""
+    if plain.shares is None or plain.outcome == "withdrawn":
+        opening = [voice.say(OUTCOME[plain.outcome], **_build_message_params(plain, voice))]
+        details = _describe_higher_ranked(plain, voice)
+    else:
+        opening = [shares.build_opening_sentence(plain, plain.shares, voice)]
+        details = shares.build_detail_sentences(plain, plain.shares, voice, winners)
+    return [*opening, *_describe_tie(plain, voice), *details, *_describe_counterfactuals(plain, voice)]
+
+
+def _build_message_params(explanation: Explanation, formatter: Formatter) -> dict[str, str]:
+    """Return the formatted name, rank, amounts and scores that fill the sentence on why a project was or was not
+    funded.
+    """
+    amounts = {"cost": explanation.cost, "remaining": explanation.remaining}
+    amounts |= {"shortfall": explanation.shortfall, "over_by": explanation.over_by}
+    scores = {
+        "score": explanation.score,
+        "threshold": explanation.threshold,
+        "missed_by": explanation.missed_by,
+    }
+    return {
+        "name": explanation.name,
+        "rank": str(explanation.rank),
+        "group": explanation.group or "",
+        "blocked_by": formatter.name(explanation.blocked_by or ""),
+        "excluded_by": formatter.name(explanation.excluded_by or ""),
+        **{key: formatter.money(value) for key, value in amounts.items() if value is not None},
+        **{
+            key: formatter.figure(value, explanation.form)
+            for key, value in scores.items()
+            if value is not None
+        },
+    }
+
+
+def _describe_tie(explanation: Explanation, formatter: Formatter) -> list[str]:
+    """Return the sentence on the project's tie and how it was broken, or an empty list if it had none."""
+    if not explanation.tied_with:
+        return []
+    msgid = TIE_OPEN if explanation.tie_open else TIE_DECIDED if explanation.tie_decided else TIED
+    if explanation.shares and len(explanation.tied_with) > 1:
+        msgid = SOME_OPEN if explanation.tie_open else SOME_DECIDED
+    rule = formatter.translate(TIE_RULE[explanation.tie_rule])
+    return [formatter.say(msgid, others=formatter.list(explanation.tied_with), tie_rule=rule)]
+
+
+def _describe_higher_ranked(explanation: Explanation, formatter: Formatter) -> list[str]:
+    """Return the sentence naming the projects ranked above an unfunded one, or an empty list."""
+    if explanation.funded or not explanation.above:
+        return []
+    return [formatter.say(ABOVE, projects=formatter.list(explanation.above))]
+
+
+def _describe_counterfactuals(explanation: Explanation, formatter: Formatter) -> list[str]:
+    """Return the counterfactual sentences: the extra votes or the cost at which the project would be funded."""
+    if explanation.outcome == "withdrawn":
+        return []
+    extra_votes, highest_cost = explanation.more_votes, explanation.highest_cost
+    facts = {
+        "budget": formatter.money(explanation.budget),
+        "more": "" if extra_votes is None else formatter.more(extra_votes, explanation.more_of),
+        "highest": "" if highest_cost is None else formatter.money(highest_cost),
+    }
+    search_note = [formatter.say(shares.SEARCHED)] if explanation.searched else []
+    has_highest_cost = highest_cost is not None
+
+    def format_message(words: str) -> str:
+        """Render a message with the explanation's figures, using its variant for figures found by search."""
+        return formatter.say(AS_FOUND.get(words, words) if explanation.searched else words, **facts)
+
+    if explanation.funded:
+        return [format_message(STILL), *search_note] if has_highest_cost else []
+    if explanation.beyond and extra_votes is None:
+        return [format_message(BEYOND[has_highest_cost])]
+    return [format_message(OTHERWISE[extra_votes is not None, has_highest_cost]), *search_note]
+
+
+def tie_sentence(tie: Tie, form: str | None, voice: Formatter) -> str:
+    """Describe a tie that mattered, with both orders and the winners under each.
+
+    If `form` is None, omit the score.
+    """
+    return voice.say(
+        TIE_REPORT if form else TIES_AMONG if tie.order[2:] else TIE_ALIKE,
+        order=voice.list(tie.order),
+        score=voice.figure(tie.score, form or "points"),
+        funded=voice.list(tie.funded),
+        other_order=voice.list(tie.other_order),
+        other=voice.list(tie.other_funded),
+    )

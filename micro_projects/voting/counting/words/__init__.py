@@ -1,4 +1,0 @@
-"""Turn counting results and explanations into translated sentences.
-
-Start with `texts.py`; `voice.py` supplies the language and number formats.
-"""

@@ -1,0 +1,230 @@
+"""Queries for paper ballot entry: passes, entries, progress and differences between the two entries."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from sqlalchemy import Executable, Select, and_, func, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.people.models import Person
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.calendar_rules import Calendar, add_working_days
+from micro_projects.db.query_cache import built_once
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refusal
+from micro_projects.voting.paper import rules as paper_rules
+from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
+from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.models import Round
+
+
+def deadline(round_: Round, working_days: Calendar | None = None) -> datetime:
+    """Return the deadline for entering paper ballots: `entering_days` working days after the last voting day.
+
+    Pass `working_days` to avoid loading the calendar for each of several rounds.
+    """
+    last_day = (
+        round_.closes_at - timedelta.resolution
+    )  # A round that closes at midnight ends on the previous day.
+    return add_working_days(last_day, round_.entering_days, working_days or place_queries.calendar())
+
+
+def numbers(round_id: int) -> dict[int, str]:
+    """Map each project's number on the paper ballot to its code, omitting withdrawn projects."""
+    return {line.place: line.code for line in queries.projects(round_id) if not line.withdrawn}
+
+
+def serial(round_id: int, digits: str) -> PaperSerial | None:
+    """Return the record of the round's paper ballot serial number `digits`, or None if it is unknown or its print
+    run is not yet counted.
+    """
+    row = db.session.get(PaperSerial, (round_id, digits))
+    return row if row is not None and row.run_id is None else None
+
+
+def open_pass(round_id: int, person_id: int) -> PaperPass | None:
+    """Return the worker's unfinished session of entering the round's paper ballots, or None."""
+    return db.session.scalar(*_select_open_pass(round_id, person_id))
+
+
+@built_once
+def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
+    """Build the query for a worker's unfinished data entry pass in a round."""
+    return select(PaperPass).where(
+        PaperPass.round_id == round_id, PaperPass.by_id == person_id, PaperPass.finished_at.is_(None)
+    )
+
+
+def open_passes(round_id: int) -> int:
+    """Count the workers' unfinished sessions of entering the round's paper ballots."""
+    query = select(func.count()).where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
+    return db.session.scalar(query) or 0
+
+
+def entries(round_id: int, digits: str) -> Sequence[PaperEntry]:
+    """Return the entries of the ballot with this serial, oldest first, excluding undone ones."""
+    query = select(PaperEntry).where(
+        PaperEntry.round_id == round_id, PaperEntry.serial == digits, PaperEntry.undone_at.is_(None)
+    )
+    return db.session.scalars(query.order_by(PaperEntry.id)).all()
+
+
+class SerialSets(NamedTuple):
+    """A round's ballot serials: all valid ones, those cancelled, those one worker entered, and those entered twice."""
+
+    counted: set[str]
+    cancelled: set[str]
+    mine: set[str]
+    twice: set[str]
+
+    def against(self, digits: str) -> Refusal | None:
+        """Return the reason why the worker cannot enter the ballot with this serial, or None if they can."""
+        if digits not in self.counted:
+            return paper_rules.NO_SERIAL
+        if digits in self.cancelled:
+            return paper_rules.CANCELLED
+        if digits in self.mine:
+            return paper_rules.ENTERED_BY_YOU
+        return paper_rules.ENTERED_BY_TWO if digits in self.twice else None
+
+
+def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> SerialSets:
+    """Return the round's paper ballot serial numbers as four sets: all issued, cancelled, entered by this worker,
+    and entered twice. Entries of the pass `but` are left out. One query.
+    """
+    counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
+    entered = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+    if but is not None:
+        entered = entered.where(PaperEntry.pass_id != but.id)
+    lists = (
+        counted.subquery(),
+        counted.where(PaperSerial.cancelled).subquery(),
+        entered.where(PaperEntry.by_id == person_id).subquery(),
+        entered.group_by(PaperEntry.serial).having(func.count() > 1).subquery(),
+    )
+    joined = (select(func.aggregate_strings(subquery.c.serial, " ")).scalar_subquery() for subquery in lists)
+    return SerialSets(*(set((text or "").split()) for text in db.session.execute(select(*joined)).one()))
+
+
+def list_latest_entries(pass_id: int, limit: int) -> Sequence[PaperEntry]:
+    """Return the latest `limit` paper ballots entered in a worker's data entry session, newest first, excluding
+    undone ones.
+    """
+    query = select(PaperEntry).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
+    return db.session.scalars(query.order_by(PaperEntry.id.desc()).limit(limit)).all()
+
+
+def count_pass_entries(pass_id: int) -> int:
+    """Count the paper ballots entered in a worker's data entry session, excluding undone ones."""
+    query = select(func.count()).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
+    return db.session.scalar(query) or 0
+
+
+class Progress(NamedTuple):
+    """How many ballots one worker has entered, and whether they have a pass open."""
+
+    person_id: int
+    name: str
+    ballots: int
+    going_on: bool
+
+
+def progress(round_id: int) -> list[Progress]:
+    """Return, for each worker entering the round's paper ballots, their id, name, ballot count and whether their
+    session is still open.
+    """
+    open_ = func.max(PaperPass.finished_at.is_(None).cast(db.Integer))
+    query = (
+        select(PaperPass.by_id, Person.public_name, func.count(PaperEntry.id), open_)
+        .join(Person, Person.id == PaperPass.by_id)
+        .outerjoin(PaperEntry, and_(PaperEntry.pass_id == PaperPass.id, PaperEntry.undone_at.is_(None)))
+        .where(PaperPass.round_id == round_id)
+        .group_by(PaperPass.by_id, Person.public_name)
+        .order_by(PaperPass.by_id)
+    )
+    return [Progress(row[0], row[1], row[2], bool(row[3])) for row in db.session.execute(query)]
+
+
+def count_entered_once(round_id: int) -> int:
+    """Count the paper ballots that only one person has entered."""
+    return db.session.scalar(*_select_entered_once_count(round_id)) or 0
+
+
+@built_once
+def _select_entered_once_count(round_id: int) -> Select[int]:
+    """Build the query counting the paper ballots that have been entered only once."""
+    entered_once = (
+        select(PaperEntry.serial)
+        .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+        .group_by(PaperEntry.serial)
+        .having(func.count() == 1)
+        .subquery()
+    )
+    return select(func.count()).select_from(entered_once)
+
+
+class Difference(NamedTuple):
+    """A ballot that two workers entered differently in finished passes, with its settlement if there is one."""
+
+    serial: str
+    first: PaperEntry
+    second: PaperEntry
+    first_name: str
+    second_name: str
+    settlement: PaperSettlement | None
+
+
+def differences(round_id: int, digits: str = "") -> list[Difference]:
+    """Return the ballots entered differently, settled or not; with `digits`, only that serial. One query."""
+    query = _select_difference(round_id, digits) if digits else _select_differences(round_id)
+    return [Difference(row[0].serial, *row) for row in db.session.execute(*query)]
+
+
+@built_once
+def _select_differences(round_id: int) -> Executable:
+    """Build the query for all of a round's paper ballots whose two readings differ."""
+    return _select_differing_entries(round_id, None)
+
+
+@built_once
+def _select_difference(round_id: int, digits: str) -> Executable:
+    """Build the query for the differing readings of the paper ballot with this serial number."""
+    return _select_differing_entries(round_id, digits)
+
+
+def _select_differing_entries(round_id: int, digits: str | None) -> Executable:
+    """Build the query for pairs of differing readings from finished passes, with who entered them and any ruling.
+
+    `digits` limits it to one serial number.
+    """
+    first, second = aliased(PaperEntry), aliased(PaperEntry)
+    first_pass, second_pass = aliased(PaperPass), aliased(PaperPass)
+    first_person, second_person = aliased(Person), aliased(Person)
+    query = (
+        select(first, second, first_person.public_name, second_person.public_name, PaperSettlement)
+        .join(
+            second,
+            and_(second.round_id == first.round_id, second.serial == first.serial, second.id > first.id),
+        )
+        .join(first_pass, first_pass.id == first.pass_id)
+        .join(second_pass, second_pass.id == second.pass_id)
+        .join(first_person, first_person.id == first.by_id)
+        .join(second_person, second_person.id == second.by_id)
+        .outerjoin(
+            PaperSettlement,
+            and_(PaperSettlement.round_id == first.round_id, PaperSettlement.serial == first.serial),
+        )
+        .where(
+            first.round_id == round_id,
+            first.undone_at.is_(None),
+            second.undone_at.is_(None),
+            first_pass.finished_at.is_not(None),
+            second_pass.finished_at.is_not(None),
+            (first.content != second.content) | (first.reason != second.reason),
+        )
+        .order_by(first.serial)
+    )
+    return query if digits is None else query.where(first.serial == digits)

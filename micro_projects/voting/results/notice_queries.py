@@ -1,0 +1,61 @@
+"""A round's result notices. A file redacted there is not served anywhere else."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from sqlalchemy import Nullable, Select, and_, select
+
+from micro_projects.community.files.rules import WITHHELD
+from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.extensions.queries import unaccounted
+from micro_projects.disclosure.extensions.uptime_models import Outage
+from micro_projects.disclosure.log.models import ContentPart, Notice, NoticeSubject
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import require
+from micro_projects.kernel.tuples import unpacks_until
+from micro_projects.voting.rounds.models import Round
+
+
+@unpacks_until("withheld")
+class ResultNotice(NamedTuple):
+    """A round's latest D3 notice, and the names of the parts redacted in it or an earlier one."""
+
+    notice: Notice | None
+    withheld: set[str]
+    outages: frozenset[Outage] = frozenset()
+    """The outages not yet accounted for."""
+
+
+def load_result_notice(round_: Round) -> ResultNotice:
+    """Return the round's latest result notice (D3), the names of its redacted attachments and any system outages
+    not yet made up for.
+
+    One query; empty, with no query, unless the result is adopted.
+    """
+    rows = db.session.execute(*_select_result_notices(round_.id)).all() if round_.state == "adopted" else []
+    withheld = {name for _notice, name, _outage in rows if name}
+    outages = frozenset(outage for _notice, _name, outage in rows if outage)
+    return ResultNotice(rows[0][0] if rows else None, withheld, outages)
+
+
+@built_once
+def _select_result_notices(round_id: int) -> Select[Notice, str | None, Outage | None]:
+    """Build the query for a round's result notices (D3), newest first, with the names of redacted attachments and
+    system outages not yet made up for.
+    """
+    on_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
+    return (
+        select(Notice, Nullable(ContentPart.name), Nullable(Outage))
+        .select_from(Notice)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .outerjoin(ContentPart, and_(on_entry, ContentPart.body.is_(None)))
+        .outerjoin(Outage, unaccounted())
+        .where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
+        .order_by(NoticeSubject.notice_id.desc())
+    )
+
+
+def require_public(round_: Round, part: str) -> None:
+    """Raise `Refused` (410) if the attachment named `part` is redacted in the round's result notice."""
+    require(part not in load_result_notice(round_).withheld, WITHHELD)

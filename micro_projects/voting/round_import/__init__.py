@@ -1,0 +1,1 @@
+"""Import of a voting round that was held elsewhere."""

@@ -1,0 +1,142 @@
+"""Announcements to everyone on the roll: voting opened, closes tomorrow, was extended or voided, or has a result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from sqlalchemy import update
+
+from micro_projects.community.audit_trail.time_placeholders import NOW
+from micro_projects.community.messaging import actions as messaging_actions
+from micro_projects.community.messaging.models import Announcement
+from micro_projects.community.messaging.queries import announced
+from micro_projects.community.messaging.rules import BEGAN as FIRST
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.jobs import Due, Job, require_due
+from micro_projects.kernel.refusal import N_
+from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.models import Round
+from micro_projects.web.i18n.messages import build_message
+
+BEGAN = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到社区窗口投。")
+BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投。")
+BEGAN_WITH_BOOTHS = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到投票点投。")
+BEGAN_AT_COUNTER = N_("%(place)s的居民投票开始了，到%(closes)s为止。请带身份证到社区窗口投。")
+LAST = N_("%(place)s的居民投票到%(closes)s截止，还没有投的请抓紧。")
+RESULT = N_("%(place)s的投票结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
+RESOLVED = N_("%(place)s的议事会表决结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
+RESOLVED_WITH_OFFICE = N_(
+    "%(place)s的项目决定完毕，议事会应到不足五人的由街道代为决定，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。"
+)
+VOIDED = N_("%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。")
+VOIDED_AGAIN = N_(
+    "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
+)
+NOT_REPEATED = N_("%(place)s第%(number)d轮居民投票作废以后，这一轮的项目不再重新投票。原因已经公开。")
+LONGER = N_("系统曾经无法访问，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
+VOTERS = "round.need_not_vote"
+"""The recipient filter that omits those who have voted or cannot vote."""
+A_DAY = timedelta(days=1)
+RESULT_IS_NEWS = timedelta(days=7)
+
+
+def began(round_: Round, now: datetime) -> None:
+    """Announce to those who can vote that voting has opened."""
+    place = db.session.get_one(Place, round_.place_id)
+    without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
+    text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
+    sentence = build_message(text, place=place.name, closes=round_.closes_at)
+    messaging_actions.announce(
+        place, round_.ref, FIRST, sentence, _build_vote_url(round_), round_.closes_at, now, VOTERS
+    )
+
+
+def announce_extension(round_: Round, now: datetime) -> None:
+    """Announce to those who have not voted that voting is extended because of an outage."""
+    place = db.session.get_one(Place, round_.place_id)
+    sentence = build_message(LONGER, place=place.name, closes=round_.closes_at)
+    occasion = f"until-{round_.closes_at:%Y%m%d}"
+    messaging_actions.announce(
+        place, round_.ref, occasion, sentence, _build_vote_url(round_), round_.closes_at, now, VOTERS
+    )
+
+
+def _build_vote_url(round_: Round) -> str:
+    """Return the URL to announce: the ballot or, without web voting, the round's page."""
+    return f"/rounds/{round_.code}/vote" if round_.on_web else f"/rounds/{round_.code}"
+
+
+def result(round_: Round, winners: int, now: datetime, *, with_office: bool = False) -> None:
+    """Announce the round's result. `with_office`: the sub-district decided some projects in the council's place."""
+    place = db.session.get_one(Place, round_.place_id)
+    resolved = RESOLVED_WITH_OFFICE if with_office else RESOLVED
+    sentence = build_message(
+        resolved if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners
+    )
+    url = f"/rounds/{round_.code}/result"
+    messaging_actions.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
+
+
+def voided(round_: Round, again: bool, now: datetime) -> None:
+    """Announce to the whole roll that the round is void and, with `again`, that it will be repeated."""
+    _replace_announcements(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
+
+
+def not_repeated(round_: Round, now: datetime) -> None:
+    """Announce to the whole roll that a void round will not be repeated."""
+    _replace_announcements(round_, "not-repeated", NOT_REPEATED, now)
+
+
+def _replace_announcements(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
+    """Expire the round's earlier announcements and, if residents were to vote in it, announce `msgid` instead."""
+    earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
+    db.session.execute(earlier.values(until=now))
+    if round_.without_vote:
+        return
+    place = db.session.get_one(Place, round_.place_id)
+    sentence = build_message(msgid, place=place.name, number=round_.number)
+    messaging_actions.announce(
+        place, round_.ref, occasion, sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
+    )
+
+
+def _build_reminder_key(round_: Round) -> str:
+    """Return the occasion key of the closing reminder. It includes the date, because an extended vote ends twice."""
+    return f"ends-{round_.closes_at:%Y%m%d}"
+
+
+def ending(now: datetime) -> Iterator[Due]:
+    """Yield the open rounds that close within a day and have had no reminder for that date."""
+    closing_soon = [
+        round_ for round_ in queries.in_states("open") if round_.closes_at - A_DAY <= now < round_.closes_at
+    ]
+    sent_keys = (
+        announced([f"{round_.id}-{_build_reminder_key(round_)}" for round_ in closing_soon])
+        if closing_soon
+        else set()
+    )
+    for round_ in closing_soon:
+        if f"{round_.id}-{_build_reminder_key(round_)}" not in sent_keys:
+            yield Due(f"{round_.id}:{_build_reminder_key(round_)}", round_.closes_at - A_DAY)
+
+
+def send_closing_reminder(due: Due, now: datetime) -> None:
+    """Remind those who have not voted that the due round is about to close."""
+    round_ = queries.by_id(int(due.key.partition(":")[0]))
+    require_due(round_.state == "open")
+    place = db.session.get_one(Place, round_.place_id)
+    sentence = build_message(LAST, place=place.name, closes=round_.closes_at)
+    url = _build_vote_url(round_)
+    messaging_actions.announce(
+        place, round_.ref, _build_reminder_key(round_), sentence, url, round_.closes_at, now, VOTERS
+    )
+
+
+JOB = Job(
+    "round.remind",
+    ending,
+    send_closing_reminder,
+    among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY),
+)

@@ -1,0 +1,91 @@
+"""Key share files on the server: held until a trustee confirms their share, and from its return until the key is
+rebuilt.
+
+They are mode 0600 in the key folder, never in the database or its backups.
+"""
+
+from __future__ import annotations
+
+from nacl.public import PrivateKey
+
+from micro_projects.kernel import atomic_file
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.voting.rounds import keys as round_keys
+from micro_projects.voting.trustees import mnemonics
+from micro_projects.voting.trustees.mnemonics import Share
+from micro_projects.voting.trustees.rules import SEATS
+
+WAITING, RETURNED = "waiting", "returned"
+GONE = Refusal(
+    "key_files_gone",
+    N_("服务器上的钥匙文件不见了，份额无法显示。"),
+    N_("请提出作废这一轮，重新冻结。已经领走的份额不能再用。"),
+)
+
+
+def split(code: str) -> dict[str, Share]:
+    """Split the round's private key, write each seat's share to its own file, and return the shares by seat."""
+    require(round_keys.has_private_key(code), GONE)
+    shares = dict(zip(SEATS, mnemonics.split(bytes(round_keys.private(code))), strict=True))
+    for seat, share in shares.items():
+        _write_share(code, seat, WAITING, share)
+    return shares
+
+
+def read_unconfirmed_share(code: str, seat: str) -> Share:
+    """Read from the server's key folder the key share that a trustee has yet to confirm.
+
+    Raises `Refused` if its file is missing.
+    """
+    return _read_share(code, seat, WAITING)
+
+
+def forget(code: str, seat: str) -> None:
+    """Shred the file of a share that its trustee has confirmed."""
+    atomic_file.shred(round_keys.path(code, f"{seat}.{WAITING}"))
+
+
+def give_up(code: str) -> None:
+    """Destroy the round's private key and any remaining share files."""
+    round_keys.destroy(code)
+
+
+def keep_returned(code: str, seat: str, share: Share) -> None:
+    """Write a key share that a trustee has returned to the server's key folder."""
+    _write_share(code, seat, RETURNED, share)
+
+
+def is_back(code: str, seat: str) -> bool:
+    """Return whether the key share returned for this trustee seat is in the server's key folder."""
+    return round_keys.path(code, f"{seat}.{RETURNED}").exists()
+
+
+def restore(code: str, seats: list[str], public_key: bytes) -> None:
+    """Rebuild the round's private key from the returned shares of `seats`, then shred the share files.
+
+    Raises ValueError if it does not match `public_key`, and `Refused` if too few files remain.
+    """
+    if not round_keys.has_private_key(code):
+        shares = [_read_share(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
+        require(len(shares) >= mnemonics.NEEDED, GONE)
+        key = PrivateKey(mnemonics.combine(shares[: mnemonics.NEEDED]))
+        if bytes(key.public_key) != public_key:
+            raise ValueError("the shares make another round's key")
+        atomic_file.write_atomically(round_keys.path(code), key.encode())
+    for seat in SEATS:
+        atomic_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
+
+
+def _write_share(code: str, seat: str, suffix: str, share: Share) -> None:
+    """Write a trustee's key share, as words, atomically to the round's file `<seat>.<what>`."""
+    atomic_file.write_atomically(
+        round_keys.path(code, f"{seat}.{suffix}"), " ".join(mnemonics.words(share)).encode("ascii")
+    )
+
+
+def _read_share(code: str, seat: str, suffix: str) -> Share:
+    """Read a trustee's key share from the round's file `<seat>.<what>`; raises `Refused` if it is gone."""
+    try:
+        return mnemonics.read(round_keys.path(code, f"{seat}.{suffix}").read_text("ascii"))
+    except FileNotFoundError:
+        raise Refused(GONE) from None

@@ -1,0 +1,209 @@
+"""View data for the key trustees' pages, panel and tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from flask import render_template
+from flask_babel import gettext as _
+from markupsafe import Markup
+
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.tasks import TaskItem
+from micro_projects.voting.rounds import pages
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.trustees import actions, files, mnemonics, queries, rules
+from micro_projects.voting.trustees.models import KeyShare, KeySplit
+from micro_projects.voting.trustees.queries import Seat
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """The key page's data: the state of each seat and what the viewer may do."""
+
+    title: str
+    crumbs: list[tuple[str, str]]
+    rows: list[dict[str, Any]]
+    split: KeySplit | None
+    confirmed: int
+    returned: int
+    return_by: datetime
+    mine: KeyShare | None
+    may_take: list[tuple[str, str]]
+    """The seats (code, label) that the viewer may take now."""
+    asked: list[int]
+    """Positions of the words to type, if the viewer's share is taken but not confirmed."""
+    may_return: bool
+
+
+def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
+    """Build the key page's data for the viewer. Raises `Refused` (404) if the round has no key trustees."""
+    require(queries.has_trustees(round_), rules.NO_KEEPERS)
+    seats = queries.seats(round_, now)
+    shares = [seat.share for seat in seats if seat.share]
+    own_share = next((share for share in shares if actor and share.person_id == actor.person_id), None)
+    confirming = own_share is not None and own_share.confirmed_at is None and round_.state == "frozen"
+    return Page(
+        title=pages.title_of(round_),
+        crumbs=pages.breadcrumbs(round_),
+        rows=[_build_seat_row(seat) for seat in seats],
+        split=queries.split_of(round_.id) if shares else None,
+        confirmed=sum(share.confirmed_at is not None for share in shares),
+        returned=len(_list_returned_shares(round_, shares)),
+        return_by=actions.return_by(round_),
+        mine=own_share,
+        may_take=_list_available_seats(round_, actor, seats) if own_share is None else [],
+        asked=[int(position) for position in own_share.asked.split()] if own_share and confirming else [],
+        may_return=_can_return_share(round_, actor, shares),
+    )
+
+
+def _build_seat_row(seat: Seat) -> dict[str, Any]:
+    """Return the display row for a trustee seat: holder and when the share was taken, confirmed and returned."""
+    share = seat.share
+    placeholder = _("还没有人领取") if seat.holders else _("现在没有人担任这个角色")
+    return {
+        "seat": _(rules.SEATS[seat.seat]),
+        "name": seat.name or placeholder,
+        "vacant": not seat.name and not seat.holders,
+        "taken": share.taken_at if share else None,
+        "confirmed": share.confirmed_at if share else None,
+        "returned": share.returned_at if share else None,
+    }
+
+
+def _list_available_seats(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
+    """Return (seat, label) for each free trustee seat whose key share the actor may take."""
+    if actor is None or round_.state != "frozen":
+        return []
+    free_seats = [row.seat for row in seats if row.share is None]
+    return [(seat, _(rules.SEATS[seat])) for seat in _filter_eligible_seats(round_, actor, free_seats)]
+
+
+def _filter_eligible_seats(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
+    """Return the `free_seats` key trustee seats that the actor may take: they hold the role and have seen no other
+    seat's share.
+    """
+    eligible = [seat for seat in free_seats if actor.holds(frozenset({seat}), round_.path)]
+    seen_seats = queries.seen_by(round_.id, actor.id) if eligible else set()
+    return [seat for seat in eligible if seen_seats <= {seat}]
+
+
+def _list_returned_shares(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
+    """Return the key shares that trustees have given back.
+
+    If there are two and one's file was lost, omit it, so that the third trustee is asked.
+    """
+    returned = [share for share in shares if share.returned_at]
+    if len(returned) != mnemonics.NEEDED:
+        return returned
+    return [share for share in returned if files.is_back(round_.code, share.seat)] or returned
+
+
+def _can_return_share(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
+    """Return whether the actor may return a key share: more are needed and they have not returned one yet."""
+    if actor is None or round_.state not in queries.AFTER or round_.resolve_by != "residents":
+        return False
+    own_shares = [
+        share
+        for share in shares
+        if share.person_id == actor.person_id or actor.holds(frozenset({share.seat}), round_.path)
+    ]
+    has_returned = any(share.returned_by == actor.person_id for share in shares)
+    needs_more = not rules.enough(_list_returned_shares(round_, shares))
+    return needs_more and not has_returned and any(share.returned_at is None for share in own_shares)
+
+
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
+    """Return a trustee's tasks: take, confirm or return a share.
+
+    At most three queries, plus two per unopened round.
+    """
+    if not actor.roles & rules.ROLES:
+        return []
+    rounds = queries.list_for_tasks(actor)
+    items = (
+        _build_task(actor, round_, queries.filter_valid_shares(round_, shares, now))
+        for round_, shares in rounds
+    )
+    return [item for item in items if item]
+
+
+def list_former_trustee_tasks(actor: Actor, round_: Round) -> list[TaskItem]:
+    """Return the task to give back a key share, as a list of at most one, for a trustee who has since left every
+    trustee role.
+    """
+    item = None if actor.roles & rules.ROLES else _build_task(actor, round_, [*queries.shares(round_.id)])
+    return [item] if item else []
+
+
+def _build_task(actor: Actor, round_: Round, shares: list[KeyShare]) -> TaskItem | None:
+    """Return the actor's task to take, confirm or return a key share for the round, or None."""
+    args, facts = {"code": round_.code}, {"round": round_.code}
+    own_share = next((share for share in shares if share.person_id == actor.person_id), None)
+    if round_.state != "frozen":
+        if not _can_return_share(round_, actor, shares):
+            return None
+        until = actions.return_by(round_)
+        return TaskItem(N_("交回%(round)s的开票钥匙份额"), "voting.key", args, until, facts)
+    if own_share is not None and own_share.confirmed_at is None:
+        return TaskItem(N_("核对写下来的%(round)s开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
+    free_seats = rules.ROLES - {share.seat for share in shares}
+    if own_share is None and _filter_eligible_seats(round_, actor, free_seats):
+        return TaskItem(N_("领取%(round)s的开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
+    return None
+
+
+@dataclass(frozen=True, slots=True)
+class SharePage:
+    """A key share to be written down: each word with its position and word-list number."""
+
+    title: str
+    crumbs: list[tuple[str, str]]
+    seat: str
+    seat_words: str
+    words: list[tuple[int, str, int]]
+
+
+def build_share_page(round_: Round, seat: str, share: mnemonics.Share) -> SharePage:
+    """Build the data for the page that shows a seat's key share."""
+    return SharePage(
+        title=pages.title_of(round_),
+        crumbs=pages.breadcrumbs(round_),
+        seat=seat,
+        seat_words=_(rules.SEATS[seat]),
+        words=number_share_words(share),
+    )
+
+
+def number_share_words(share: mnemonics.Share) -> list[tuple[int, str, int]]:
+    """Return (position, word, word-list number) for each word of a share, both counted from 1."""
+    share_words = mnemonics.words(share)
+    return [
+        (position, word, word_index + 1)
+        for position, (word, word_index) in enumerate(zip(share_words, share, strict=True), start=1)
+    ]
+
+
+def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
+    """Render the round page's panel on the key's status, or return None if it does not apply."""
+    if not queries.has_trustees(round_) or round_.state in ("counted", "adopted", "void"):
+        return None
+    if round_.resolve_by == "council":
+        return None
+    shares = queries.shares(round_.id)
+    split = queries.split_of(round_.id) if shares else None
+    return Markup(  # nosec B704 - a template of ours, escaped there
+        render_template(
+            "voting/_trustee_panel.html",
+            round=round_,
+            split=split,
+            confirmed=sum(share.confirmed_at is not None for share in shares),
+            returned=len(_list_returned_shares(round_, shares)),
+            needed=mnemonics.NEEDED,
+        )
+    )

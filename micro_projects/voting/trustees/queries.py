@@ -1,0 +1,234 @@
+"""Queries for key trustees and the rounds that are waiting for them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, func, select, union
+
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.queries import select_to_vote
+from micro_projects.voting.trustees.mnemonics import NEEDED, SHARES
+from micro_projects.voting.trustees.models import KeyShare, KeySplit
+from micro_projects.voting.trustees.rules import ROLES, SEATS
+
+
+def has_trustees(round_: Round) -> bool:
+    """Return whether the round uses key trustees: residents vote and the cycle rules require them."""
+    return round_.keepers and round_.public_key is not None
+
+
+def split_of(round_id: int) -> KeySplit | None:
+    """Return the round's key split, or None until the first trustee has taken a share."""
+    return db.session.get(KeySplit, round_id)
+
+
+def shares(round_id: int) -> Sequence[KeyShare]:
+    """Return the round's key shares that have been taken."""
+    return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
+
+
+def filter_valid_shares(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
+    """Return the `taken` shares, omitting unconfirmed ones whose trustee has left the role; those seats are free
+    again.
+    """
+    if round_.state != "frozen" or all(share.confirmed_at for share in taken):
+        return list(taken)
+    return _filter_confirmed_or_in_office(taken, people_queries.holders(round_.path, now, tuple(SEATS)))
+
+
+def _filter_confirmed_or_in_office(
+    key_shares: Sequence[KeyShare], holders: Sequence[people_queries.Holder]
+) -> list[KeyShare]:
+    """Return the key shares that count: those confirmed, or whose holder still has the seat's role."""
+    offices = {(holder.person_id, holder.role) for holder in holders}
+    return [share for share in key_shares if share.confirmed_at or (share.person_id, share.seat) in offices]
+
+
+def seen_by(round_id: int, person_id: int) -> set[str]:
+    """Return the seats whose key share this person has been shown, even if since reassigned."""
+    query = select(AuditEntry.facts).where(
+        AuditEntry.subject_id == round_id,
+        AuditEntry.act == "round.take_share",
+        AuditEntry.person_id == person_id,
+    )
+    return {json.loads(facts)["seat"] for facts in db.session.scalars(query)}
+
+
+class Seat(NamedTuple):
+    """One of the three trustee seats, with its share and trustee's name once taken."""
+
+    seat: str
+    share: KeyShare | None
+    name: str
+    holders: tuple[str, ...]
+    """The names of those who could take the seat while it is free."""
+
+
+def seats(round_: Round, now: datetime) -> list[Seat]:
+    """Return the round's three trustee seats in order. Two queries."""
+    query = select(KeyShare, Person.public_name).join(Person, Person.id == KeyShare.person_id)
+    taken_seats = {
+        row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))
+    }
+    eligible_names: dict[str, list[str]] = {}
+    confirmed = sum(share.confirmed_at is not None for share, _name in taken_seats.values())
+    holders = people_queries.holders(round_.path, now, tuple(SEATS)) if confirmed < SHARES else ()
+    if round_.state == "frozen":
+        taken_seats = {
+            valid_share.seat: taken_seats[valid_share.seat]
+            for valid_share in _filter_confirmed_or_in_office(
+                [row[0] for row in taken_seats.values()], holders
+            )
+        }
+    for holder in holders:
+        eligible_names.setdefault(holder.role, []).append(holder.name)
+    return [
+        Seat(seat, *taken_seats[seat], ())
+        if seat in taken_seats
+        else Seat(seat, None, "", tuple(eligible_names.get(seat, ())))
+        for seat in SEATS
+    ]
+
+
+def list_eligible_people(round_: Round, seat: str, now: datetime) -> list[int]:
+    """Return the ids of the people eligible for a key trustee seat: those holding its role in the round's community
+    or above it.
+    """
+    return [holder.person_id for holder in people_queries.holders(round_.path, now, (seat,))]
+
+
+def may_open(round_: Round) -> bool:
+    """Return whether the key allows voting to open: the round has no trustees, or the server has given up the key."""
+    split = split_of(round_.id) if has_trustees(round_) else None
+    return not has_trustees(round_) or (split is not None and split.given_up_at is not None)
+
+
+def late_days(round_: Round, now: datetime | None = None) -> int:
+    """Return the days, rounded up, by which late trustees delayed opening.
+
+    With `now`, an ongoing delay counts too.
+    """
+    if not has_trustees(round_):
+        return 0
+    split = split_of(round_.id)
+    until = (split.given_up_at if split else None) or now
+    return (
+        0 if until is None or until <= round_.opens_at else -((round_.opens_at - until) // timedelta(days=1))
+    )
+
+
+def get_closing_time(round_: Round, now: datetime) -> datetime:
+    """Return the round's closing time or, while late trustees delay its opening, the earliest possible one."""
+    late = round_.state == "frozen" and now > round_.opens_at
+    return round_.closes_at + timedelta(days=late_days(round_, now) if late else 0)
+
+
+def _match_trustee_rounds(*states: str) -> list[ColumnElement[bool]]:
+    """Return the SQL conditions for rounds in these states whose key is held by trustees."""
+    return [Round.keepers.is_(True), Round.public_key.is_not(None), Round.state.in_(states)]
+
+
+def to_give_up() -> Sequence[Round]:
+    """Return the frozen rounds with three confirmed shares whose key is not yet recorded as given up."""
+    confirmed = (
+        select(func.count())
+        .where(KeyShare.round_id == Round.id, KeyShare.confirmed_at.is_not(None))
+        .correlate(Round)
+        .scalar_subquery()
+    )
+    query = select(Round).join(KeySplit, KeySplit.round_id == Round.id)
+    query = query.where(KeySplit.given_up_at.is_(None), Round.state == "frozen", confirmed == SHARES)
+    return db.session.scalars(query.order_by(Round.id)).all()
+
+
+def to_restore() -> Sequence[Round]:
+    """Return the closed rounds with at least two returned shares whose key is not yet restored."""
+    returned = (
+        select(func.count())
+        .where(KeyShare.round_id == Round.id, KeyShare.returned_at.is_not(None))
+        .correlate(Round)
+        .scalar_subquery()
+    )
+    query = select(Round).join(KeySplit, KeySplit.round_id == Round.id)
+    query = query.where(KeySplit.restored_at.is_(None), Round.state.in_(AFTER), returned >= NEEDED)
+    return db.session.scalars(query.order_by(Round.id)).all()
+
+
+AFTER = ("closed", "entering", "reconciled")
+"""Round states in which shares can be returned."""
+
+
+def untaken() -> Sequence[Round]:
+    """Return the frozen rounds with trustees whose key the server has not yet given up."""
+    given_up = select(KeySplit.round_id).where(KeySplit.given_up_at.is_not(None))
+    query = select(Round).where(*_match_trustee_rounds("frozen"), Round.id.not_in(given_up))
+    return db.session.scalars(query.order_by(Round.id)).all()
+
+
+def unreturned() -> Sequence[Round]:
+    """Return the closed rounds that await decryption and whose key is not yet restored."""
+    query = select(Round).join(KeySplit, KeySplit.round_id == Round.id)
+    query = query.where(
+        KeySplit.restored_at.is_(None), Round.resolve_by == "residents", Round.opened_at.is_(None)
+    )
+    return db.session.scalars(query.where(Round.state.in_(AFTER)).order_by(Round.id)).all()
+
+
+def list_for_tasks(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
+    """Return the undecrypted rounds, with their shares, in which `actor` holds a trustee role or a share.
+
+    One query.
+    """
+    query = (
+        select(Round, KeyShare)
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .outerjoin(KeyShare, KeyShare.round_id == Round.id)
+        .where(
+            *_match_trustee_rounds("frozen", *AFTER),
+            Round.opened_at.is_(None),
+            Round.resolve_by == "residents",
+        )
+        .order_by(Round.id)
+    )
+    by_round: dict[int, tuple[Round, list[KeyShare]]] = {}
+    for round_, share in db.session.execute(query):
+        round_shares = by_round.setdefault(round_.id, (round_, []))[1]
+        round_shares.extend(filter(None, [share]))
+    return [
+        (round_, shares)
+        for round_, shares in by_round.values()
+        if actor.holds(ROLES, round_.path) or any(share.person_id == actor.person_id for share in shares)
+    ]
+
+
+def list_rounds_to_vote_or_return_share(actor: Actor, now: datetime) -> Sequence[Round]:
+    """Return open rounds in which `actor` has yet to vote and closed ones whose key share they still hold.
+
+    One query.
+    """
+    return db.session.scalars(
+        *_select_rounds_to_vote_or_return_share([roll.entry_id for roll in actor.rolls], actor.id, now)
+    ).all()
+
+
+@built_once
+def _select_rounds_to_vote_or_return_share(
+    entry_ids: Sequence[int], person_id: int, now: datetime
+) -> Select[Round]:
+    """Build the query for rounds in which a person can vote or still has a key share to return."""
+    to_vote = select_to_vote(entry_ids, now).with_only_columns(Round.id).order_by(None)
+    with_share = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
+    with_share = with_share.where(*_match_trustee_rounds(*AFTER), Round.opened_at.is_(None))
+    with_share = with_share.where(KeyShare.person_id == person_id, KeyShare.returned_at.is_(None))
+    round_ids = union(to_vote.correlate(None), with_share.correlate(None))
+    return select(Round).where(Round.id.in_(round_ids)).order_by(Round.closes_at)

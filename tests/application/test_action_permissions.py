@@ -1,0 +1,124 @@
+"""One function per act, and its first care is who may: what a view, a job or a command calls asks `permit`.
+
+A function that only other acts and answers call is a consequence of an act that asked already.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+
+from support.code import ROOT, nodes, parsed
+
+PACKAGE = ROOT / "micro_projects"
+WITHOUT = {
+    "execution/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
+    "deliberation/moderation/review_actions.py may_decide": "a question, for showing the form",
+    "deliberation/moderation/review_actions.py may_read": "a question, for showing the form",
+    "execution/payments/actions.py require_apart_from_payee": "itself a guard: who is tied to the firm that is paid",
+    "deliberation/discussion/questions/actions.py may_answer": "a question, for showing the form",
+    "deliberation/forums/participation_actions.py lineup_for": "a reading before `reply`, which asks",
+    "community/files/actions.py attach_file": "part of the act that a file belongs to",
+    "disclosure/objections/actions.py standing_of": "a question, for showing the form",
+    "supervision/oversight/findings/actions.py may_review": "a question, for showing the form",
+    "supervision/oversight/visits/actions.py require_serving": "itself a guard: who serves on this project",
+    "community/people/requests/actions.py require_own_number": "itself a guard: who knows the account's number",
+    "community/people/actions.py set_anew": "by whoever operates the machine",
+    "community/people/actions.py signed_in": "signing in is for everybody",
+    "community/people/staff_import_actions.py take_up": "by whoever operates the machine",
+    "community/people/merge_actions.py join": "by whoever operates the machine",
+    "community/people/activation/actions.py put_in_force": "by whoever operates the machine",
+    "community/places/actions.py import_calendar": "by whoever operates the machine",
+    "community/places/map_actions.py put_map": "by whoever operates the machine",
+}
+"""What is called from outside and does not ask, and why it need not."""
+ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "ops/startup.py")
+
+
+def actions() -> dict[str, ast.FunctionDef]:
+    """Every public function of every file of actions that takes `by`."""
+    return {
+        f"{path.relative_to(PACKAGE)} {node.name}": node
+        for path in sorted(PACKAGE.rglob("*actions*.py"))
+        for node in parsed(path.relative_to(ROOT)).body
+        if isinstance(node, ast.FunctionDef)
+        and not node.name.startswith("_")
+        and "by" in [a.arg for a in (*node.args.args, *node.args.kwonlyargs)]
+    }
+
+
+def called_from_outside() -> set[str]:
+    """The actions that views, jobs and commands call."""
+    found: set[str] = set()
+    for pattern in ENTRANCES:
+        for path in sorted(PACKAGE.rglob(pattern)):
+            walked = nodes(path.relative_to(ROOT))
+            modules = dict(_imported(walked))
+            for node in walked:
+                if isinstance(node, ast.Call):
+                    found |= set(_target(node.func, modules))
+    return found
+
+
+def _imported(walked: tuple[ast.AST, ...]) -> Iterator[tuple[str, str]]:
+    """What each imported name stands for: ``package/module.py``, or ``package/module.py function``."""
+    for node in walked:
+        if isinstance(node, ast.ImportFrom) and (node.module or "").startswith("micro_projects."):
+            parts = str(node.module).split(".")[1:]
+            for alias in node.names:
+                name = alias.asname or alias.name
+                if PACKAGE.joinpath(*parts, f"{alias.name}.py").is_file():
+                    yield name, f"{'/'.join(parts)}/{alias.name}.py"
+                else:
+                    yield name, f"{'/'.join(parts)}.py {alias.name}"
+
+
+def _target(func: ast.expr, modules: dict[str, str]) -> Iterator[str]:
+    if isinstance(func, ast.Attribute) and isinstance(func.value, ast.Name) and func.value.id in modules:
+        yield f"{modules[func.value.id]} {func.attr}"
+    elif isinstance(func, ast.Name) and func.id in modules:
+        yield modules[func.id]
+
+
+def _calls_permit(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[str] = frozenset()) -> bool:
+    """Whether a function calls `permit`, itself or through one of its own file."""
+    file, _, own = name.partition(" ")
+    top = parsed((PACKAGE / file).relative_to(ROOT)).body
+    here = {node.name: node for node in top if isinstance(node, ast.FunctionDef)}
+    for node in ast.walk(here[own]):
+        called = getattr(node.func, "id", "") if isinstance(node, ast.Call) else ""
+        if called == "permit":
+            return True
+        if (
+            called in here
+            and called not in seen
+            and _calls_permit(f"{file} {called}", known, seen | {own, called})
+        ):
+            return True
+    return False
+
+
+def test_every_externally_called_action_checks_permission() -> None:
+    known = actions()
+    assert len(known) > 40
+    outside = called_from_outside() & set(known)
+    assert len(outside) > 20
+    silent = {name for name in outside if not _calls_permit(name, known)}
+    assert silent - set(WITHOUT) == set(), "call permit(by, …) first, or say above why not"
+    assert set(WITHOUT) - silent == set(), "these ask now, or are not called: take their line away"
+
+
+def test_every_permission_name_used_is_declared() -> None:
+    """What `permit` and `may` name as text is in some package's access.ACTS."""
+    from micro_projects import registry
+
+    table = {act for module in registry.modules("access") for act in getattr(module, "ACTS", {})}
+    unknown = []
+    for path in sorted(PACKAGE.rglob("*.py")):
+        for node in nodes(path.relative_to(ROOT)):
+            if isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("permit", "may", "allow"):
+                at = 0 if getattr(node.func, "id", "") == "allow" else 1
+                act = node.args[at] if len(node.args) > at else None
+                if isinstance(act, ast.Constant) and act.value not in table:
+                    unknown.append(f"{path.relative_to(PACKAGE)}:{node.lineno} {act.value}")
+    assert not unknown

@@ -1,0 +1,168 @@
+"""What is disclosed is listed, has a schema, and every key and code of it a word that people understand."""
+
+from __future__ import annotations
+
+import ast
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import jsonschema_rs
+import pytest
+
+from micro_projects.disclosure.facts.context_labels import LABELS_AT
+from micro_projects.disclosure.facts.key_types import LABELS
+from micro_projects.execution.project import disclosure_actions as project_disclosure_actions
+from micro_projects.execution.project.machine import MACHINE as PROJECT
+from micro_projects.kernel.disclosure import Codes, DisclosureKind, Kinds
+from micro_projects.proposals.proposal import transitions as proposal_transitions
+from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
+from micro_projects.registry import modules
+from scripts import disclosures
+from support.code import files, nodes
+from support.disclosure_check import FORMS, SCHEMAS, faults
+
+KINDS = [kind for module in modules("disclosures") for kind in module.KINDS]
+CODES = sorted(kind.code for kind in KINDS)
+MAKE = "run: .venv/bin/python scripts/disclosures.py"
+
+
+def schema(code: str) -> dict[str, Any]:
+    loaded: dict[str, Any] = json.loads((SCHEMAS / f"{code}.json").read_text())
+    return loaded
+
+
+def test_disclosure_kinds_and_schemas_match_one_to_one() -> None:
+    assert len(CODES) == len(set(CODES))
+    assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}
+
+
+def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
+    kinds = Kinds()
+    kinds.register(DisclosureKind("a.b", "甲", "乙", "x"))
+    assert kinds["a.b"].name == "甲"
+    with pytest.raises(LookupError):
+        kinds["a.c"]
+    with pytest.raises(ValueError):
+        kinds.register(DisclosureKind("a.b", "丙", "乙", "x"))
+
+
+def walk_subschemas(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
+    """Every schema inside one, with the property it is of."""
+    if isinstance(node, list):
+        for item in node:
+            yield from walk_subschemas(item, key)
+    elif isinstance(node, dict):
+        yield key, node
+        for word, inner in node.items():
+            if word in ("properties", "$defs"):
+                for name, subschema in inner.items():
+                    yield from walk_subschemas(subschema, name if word == "properties" else "")
+            elif word in ("items", "oneOf", "anyOf", "additionalProperties"):
+                yield from walk_subschemas(inner, key)
+
+
+@pytest.mark.parametrize("code", [*CODES, *FORMS])
+def test_schema_is_valid_closed_and_bilingual(code: str) -> None:
+    root = schema(code)
+    jsonschema_rs.meta.validate(root)
+    assert root["$id"] == f"urn:micro-projects:schema:{code}"
+    for _key, subschema in walk_subschemas(root):
+        if "properties" in subschema:
+            assert subschema.get("additionalProperties") is False, subschema.get("title")
+            assert set(subschema.get("required", ())) <= set(subschema["properties"])
+            unnamed = [
+                name
+                for name, inner in subschema["properties"].items()
+                if name != "part" and "title" not in inner
+            ]
+            assert not unnamed
+        for text in (subschema.get("title"), subschema.get("description")):
+            if isinstance(text, str):
+                assert re.search("[\u4e00-\u9fff].* / .*[A-Za-z]", text), text
+
+
+def test_every_schema_key_and_code_has_display_label() -> None:
+    silent = set()
+    labels = Codes()
+    for module in modules("disclosures"):
+        for key, table in getattr(module, "CODES", {}).items():
+            labels.register(key, table)
+    for code in CODES:
+        root = schema(code)
+        for key, subschema in walk_subschemas(root):
+            silent |= {
+                f"{code}: {name}" for name in subschema.get("properties", ()) if name not in {*LABELS, "part"}
+            }
+            choices = subschema.get("oneOf", [])
+            codes = [c["const"] for c in choices if isinstance(c, dict) and isinstance(c.get("const"), str)]
+            codes += [c for c in subschema.get("enum", ()) if isinstance(c, str)]
+            silent |= {f"{code}: {key}={value}" for value in codes if not labels.word(key, value, code)}
+        if code == "notice.C1":
+            silent = {
+                line for line in silent if "notice.C1: " not in line or "=" in line
+            }  # its table has its own words
+    assert not silent
+
+
+def test_generated_disclosure_docs_are_up_to_date() -> None:
+    pages = disclosures.pages()
+    assert {path for path in pages if not path.exists() or path.read_text() != pages[path]} == set(), MAKE
+    assert set((disclosures.REFERENCE / "disclosures").iterdir()) == set(pages) - {
+        disclosures.REFERENCE / "disclosures.md"
+    }
+
+
+def test_generated_proposal_schemas_are_up_to_date() -> None:
+    schemas = disclosures.schemas()
+    assert len(schemas) == 3
+    assert [path.name for path, text in schemas.items() if path.read_text() != text] == [], MAKE
+
+
+def test_every_disclosure_kind_is_used_in_source() -> None:
+    """By its code, or by the first word of one that is put together (``f"money.{act}"``)."""
+    strings = set()
+    for path in files(".py", under=("micro_projects",)):
+        if path.name != "disclosures.py":
+            for node in nodes(path):
+                if isinstance(node, ast.Constant) and isinstance(node.value, str):
+                    strings.add(node.value)
+    first = {word for word in strings if re.fullmatch(r"[a-z]+\.", word)}
+    silent = [
+        c
+        for c in CODES
+        if c not in strings and not (c.partition(".")[0] + "." in first and c.partition(".")[2] in strings)
+    ]
+    assert not silent
+
+
+def test_every_proposal_and_project_transition_is_disclosed() -> None:
+    for machine, module in ((PROPOSAL, proposal_transitions), (PROJECT, project_disclosure_actions)):
+        stepped = (
+            proposal_transitions.STEPPED
+            if module is proposal_transitions
+            else project_disclosure_actions.MOVED
+        )
+        acts = {step.act for step in machine.steps}
+        assert acts == set(stepped) | set(module.TOLD_BY)
+        assert not set(stepped) & set(module.TOLD_BY)
+        assert set(module.TOLD_BY.values()) <= set(CODES)
+
+
+def test_schema_rejects_unknown_missing_and_mistyped_fields() -> None:
+    good = {"reason": "换了承接单位", "resume_on": "2026-05-06"}
+    assert not faults("project.suspend", good)
+    assert faults("project.suspend", good | {"name": "张三丰"})
+    assert faults("project.suspend", {})
+    assert faults("money.open", {"cycle": "FT-LH-2026", "postings": [{"fen": "3"}]})
+
+
+def test_generated_docs_do_not_use_button_translations() -> None:
+    translations = disclosures.english()
+    assert (translations["更正"], translations["不同意"]) == ("Correction", "Disagree")
+
+
+@pytest.mark.parametrize("kind", ["committee.set", "partner.signed"])
+def test_term_end_label_says_date_is_exclusive(kind: str) -> None:
+    assert "当天不再有效" in LABELS_AT[kind]["until_on"]

@@ -1,0 +1,45 @@
+"""What the documents list is what is there."""
+
+import re
+
+import pytest
+
+from support.code import ROOT, files, tracked
+
+DECISIONS = ROOT / "docs" / "decisions"
+
+
+@pytest.mark.parametrize("name", ["run", "test"])
+def test_every_dependency_is_documented(name: str) -> None:
+    wanted = re.findall(r"^[a-z0-9][a-z0-9-]*", (ROOT / "requirements" / f"{name}.in").read_text(), re.M)
+    page = (DECISIONS / "dependencies.md").read_text()
+    section = page.split("\n## ")[1 if name == "run" else 2]
+    lines = [row for row in re.findall(r"^\| ([a-z0-9-]+) \|", section, re.M) if row != "package"]
+    assert sorted(lines) == sorted(wanted)
+
+
+def test_every_decision_record_is_in_index() -> None:
+    listed = set(re.findall(r"\]\(([a-z0-9-]+\.md)\)", (DECISIONS / "README.md").read_text()))
+    assert listed == {path.name for path in DECISIONS.glob("*.md")} - {"README.md"}
+
+
+def test_documentation_has_no_broken_relative_links() -> None:
+    broken = []
+    for page in [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *(ROOT / "benchmarks").glob("*.md")]:
+        for target in re.findall(r"\]\(([^)#:\s]+)(?:#[^)]*)?\)", page.read_text()):
+            if not (page.parent / target).exists():
+                broken.append(f"{page.relative_to(ROOT)}: {target}")
+    assert not broken
+
+
+def test_modules_named_in_docs_and_comments_exist() -> None:
+    """``codes/validation.py`` stands for any path that ends so."""
+    ends = {"/".join(path.parts[start:]) for path in tracked() for start in range(len(path.parts))}
+    pages = [path for path in tracked() if path.suffix == ".md" and path.parts[0] != "tests"]
+    gone = []
+    for page in [*pages, *files(".py", ".html", ".js", under=("micro_projects", "templates", "static"))]:
+        text = re.sub(r"Create `[^`]+`", "", (ROOT / page).read_text())  # a recipe's reader adds those
+        for name in re.findall(r"[\w./…*<>{}-]+\.py\b", text) if ".py" in text else ():
+            if re.fullmatch(r"\w[\w./-]*", name) and name not in ends:
+                gone.append(f"{page}: {name}")
+    assert not gone

@@ -1,0 +1,124 @@
+"""Tests run the product's own functions, and wait for something rather than for some time.
+
+A test may give a constant another value, and stand in for a library or the operating system. To make ours fail, give it
+a real cause; to count, `support/statements.py` and `support/work_counter.py`; to answer or hear a call, `support/hook_registration.py`.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+
+import pytest
+
+from support.code import files, parsed
+
+OURS = ("micro_projects", "config", "wsgi")
+ALLOWED_PATCHES = {
+    # these look at what every test does, and then call the real one
+    "support/scheduler_check.py": {"scheduler.awake", "scheduler.due_of"},
+    "support/audit_scope_check.py": {"journal._row"},
+    "support/disclosure_check.py": {"disclosing._write"},
+    "support/action_coverage.py": {"journal._row"},
+    # keeps test dates stable whichever years the holidays package knows
+    "support/known_holidays.py": {"calendar_source.is_announced"},
+    # voids the round between two steps of the real function's caller, then calls the real function
+    "faults/test_concurrent_imports.py": {"opening.records"},
+    # changes a setting of the running application
+    "execution/bank/test_second_person.py": {"bank.app.extensions.settings"},
+    # the library's own hasher at its lowest cost
+    "support/password_hashing.py": {"people._HASHER", "people._NOBODY"},
+    # the next test's database
+    "support/application.py": {"db.engines[None]"},
+    # this adds hook implementations and removes none
+    "support/hook_registration.py": {"binding.hook.functions"},
+    # the string API is tried on hooks emptied for the test
+    "compat/test_calls.py": {"event.functions", "hook.functions"},
+    # the council's rules of order are tried on a motion of any purpose, without the months that lead to one;
+    # real motions: test_path.py, test_recusals.py and test_subdistrict_decisions.py of the council, and the journeys
+    "builders/council.py": {"hook.functions"},
+}
+
+
+def imported(tree: ast.Module) -> dict[str, str]:
+    """The top package that each imported name comes from."""
+    found = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            for alias in node.names:
+                module = getattr(node, "module", None) or alias.name
+                found[(alias.asname or alias.name).split(".")[0]] = module.split(".")[0]
+    return found
+
+
+def root(node: ast.expr) -> str:
+    while isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return getattr(node, "id", "")
+
+
+def called_name(call: ast.Call) -> str:
+    return getattr(call.func, "attr", getattr(call.func, "id", ""))
+
+
+def find_patches(tree: ast.Module) -> Iterator[str]:
+    """What is patched or assigned and may be a function of ours; a patch of what is not imported may be."""
+    source = imported(tree)
+    for node in ast.walk(tree):
+        import_line = ast.unparse(node) if isinstance(node, ast.Import | ast.ImportFrom) else ""
+        if "unittest" in import_line and "mock" in import_line:
+            yield "unittest.mock"
+        elif isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load):
+            if source.get(root(node)) in OURS and not root(node).isupper() and "." in ast.unparse(node):
+                yield ast.unparse(node)
+        elif isinstance(node, ast.Call) and len(node.args) > 1:
+            if called_name(node) not in ("setattr", "delattr", "setitem", "delitem"):
+                continue
+            on, name, value = node.args[0], ast.unparse(node.args[1]).strip("'"), node.args[-1]
+            constant = name.isupper() or isinstance(getattr(value, "value", None), int | float)
+            unknown = OURS[0] if isinstance(node.func, ast.Attribute) else ""
+            if source.get(root(on), unknown) in OURS and not constant:
+                yield f"{ast.unparse(on)}.{name}"
+
+
+def find_sleeps(node: ast.AST) -> Iterator[int]:
+    """Lines that let time pass, but for those in a loop: it asks another process again, until that is ready."""
+    if isinstance(node, ast.Call) and called_name(node) in ("sleep", "wait_for_timeout"):
+        yield node.lineno
+    if not isinstance(node, ast.While | ast.For):
+        for child in ast.iter_child_nodes(node):
+            yield from find_sleeps(child)
+
+
+def parse_test_files() -> dict[str, ast.Module]:
+    paths = [path for path in files(".py", under=("tests",)) if path.parts[0] == "tests"]
+    return {str(path.relative_to("tests")): parsed(path) for path in paths}
+
+
+def test_suite_patches_no_application_functions_beyond_allow_list() -> None:
+    assert {
+        name: found for name, tree in parse_test_files().items() if (found := set(find_patches(tree)))
+    } == ALLOWED_PATCHES
+
+
+def test_suite_has_no_sleeps_outside_polling_loops() -> None:
+    assert {
+        name: lines for name, tree in parse_test_files().items() if (lines := list(find_sleeps(tree)))
+    } == {}
+
+
+@pytest.mark.parametrize(
+    ("line", "found"),
+    [
+        ("monkeypatch.setattr(clockwork, 'tick', None)", True),
+        ("patch.setattr('micro_projects.server.scheduler.tick', other)", True),
+        ("patch.setitem(answers, ('site', 'proposal'), other)", True),
+        ("setattr(clockwork, 'tick', other)", True),
+        ("clockwork.tick = other", True),
+        ("from unittest import mock", True),
+        ("monkeypatch.setattr(clockwork, 'PACE', 0)", False),
+        ("monkeypatch.setattr(os, 'fork', other)", False),
+    ],
+)
+def test_patch_detector_recognises_each_patching_style(line: str, found: bool) -> None:
+    assert any(find_patches(ast.parse(f"import os\nfrom micro_projects import clockwork\n{line}"))) == found

@@ -1,0 +1,92 @@
+"""A proposal's page asks few questions in every state; what every page asks is counted as each role opens it."""
+
+from __future__ import annotations
+
+import sqlite3
+from contextlib import closing
+
+import pytest
+from flask import Flask
+from sqlalchemy import event, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.server import scheduler
+from micro_projects.web.context import now
+from support.founded import PASSWORD
+from support.statements import VISITOR, record_statements
+
+pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
+
+
+def test_proposal_page_stays_within_query_budget_in_every_state(app: Flask) -> None:
+    with app.app_context():
+        query = select(SubjectRow.code, Proposal.state).join(Proposal, Proposal.id == SubjectRow.id)
+        pages = [(f"/proposals/{row.code}", row.state) for row in db.session.execute(query)]
+    client = app.test_client()
+    client.get(pages[0][0])  # what is read once for all: the calendar, the map
+    counts = {}
+    for path, state in pages:
+        with record_statements() as statements:
+            if client.get(path).status_code == 200:
+                counts[path, state] = len(statements)
+    assert {state for _, state in counts} >= {"approved", "not_funded", "screened_out", "not_seconded"}
+    assert not {page: n for page, n in counts.items() if n > VISITOR}
+
+
+def find_replanned_queries(database: str, asked: dict[str, tuple]) -> list[str]:
+    """Those of the questions that SQLite plans when they come a second time: while it plans, it asks for leave."""
+    authorizations, again = [], []
+    with closing(sqlite3.connect(database)) as connection:
+        connection.set_authorizer(lambda *what: authorizations.append(what) or sqlite3.SQLITE_OK)
+        for question in (sql for sql in asked if sql.startswith(("SELECT", "WITH"))):
+            connection.execute(question, asked[question]).fetchall()
+            assert authorizations
+            authorizations.clear()
+            connection.execute(question, asked[question]).fetchall()
+            again += [question] if authorizations else []
+    return again
+
+
+def record_queries(app: Flask) -> tuple[str, dict[str, tuple]]:
+    """Its database, and what is asked of it from now on."""
+    with app.app_context():
+        engine = db.engine
+    usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
+    if find_replanned_queries(engine.url.database, usual):
+        pytest.skip("this SQLite plans anew for any bound limit or range")
+    asked = {}
+    event.listen(
+        engine, "before_cursor_execute", lambda *event_args: asked.setdefault(event_args[2], event_args[3])
+    )
+    return engine.url.database, asked
+
+
+def test_sqlite_reuses_query_plans_of_common_pages(app: Flask) -> None:
+    """What the condition of a partial index names is compared with a `fixed` value."""
+    database, asked = record_queries(app)
+    for login in ("resident01", "finance"):
+        client = app.test_client()
+        client.post("/sign-in", data={"login": login, "password": PASSWORD})
+        for path in ("/", "/desk", "/c/FT-LH", "/c/FT-LH/2026/proposals", "/proposals/FT-LH-2026-001"):
+            assert client.get(path).status_code == 200
+    assert find_replanned_queries(database, asked) == []
+
+
+def test_sqlite_reuses_query_plans_of_scheduler(app: Flask) -> None:
+    """Those of the kinds of work that sleep, too."""
+    database, asked = record_queries(app)
+    scheduler.tick(app)
+    with app.app_context():
+        for job in scheduler.jobs():
+            list(job.due(now()))
+    assert find_replanned_queries(database, asked) == []
+
+
+def test_query_counter_records_a_requests_selects(app: Flask) -> None:
+    client = app.test_client()
+    with record_statements() as asked:
+        client.get("/")
+    assert asked
+    assert all(statement.startswith("SELECT") for statement in asked)

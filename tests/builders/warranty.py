@@ -1,0 +1,52 @@
+"""A finished project with a defect that its firm left, given to another firm through the pages."""
+
+from __future__ import annotations
+
+import re
+
+from builders.project_pages import ProjectPages
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.project import queries
+from support.state_cache import cached_state
+
+
+def get_contractor(works: Works, n: int) -> Contractor:
+    """That of contractor<n>."""
+    contractor = queries.contractor_of(works.as_(f"contractor{n}").id)
+    assert contractor is not None
+    return contractor
+
+
+def finish_project(works: Works) -> None:
+    """Firm 1 did it, and ¥300 are kept back; firms 2 and 3 have contracts elsewhere."""
+    works.registered(1, 2, 3)
+    for login in ("contractor3", "contractor2"):
+        works.born().procuring().quoted(**{login: 16_000}).awarded(login).contracted()
+    works.born().to_the_end()
+
+
+def leave_defect_unrepaired(works: Works, who: str = "resident10", text: str = "椅背断裂") -> None:
+    """Reported, and the contractor's time is over."""
+    Visits(works.app, works.clock).sends(who, f"/matters/new?about={works.code}", topic="work", text=text)
+    works.pass_days(20)
+
+
+def assign_repair(pages: ProjectPages, n: int, yuan: int, status: int = 200) -> str:
+    """The officer gives the newest defect to firm `n`."""
+    listed = pages.opens("officer", "/warranty/mend").html.split('name="defect"')[1].split("</select>")[0]
+    typed = {"defect": re.findall(r'value="([^"]+)"', listed)[-1], "firm": get_contractor(pages.works, n).id}
+    return pages.press("officer", "/warranty/mend", status, amount=str(yuan), reason="催了三次", **typed)
+
+
+def start_third_party_repair(pages: ProjectPages, yuan: int = 100) -> None:
+    """All of that: firm 2 is to mend, and firm 1's suspension is on notice."""
+    _start_third_party_repair(pages.works, yuan)
+
+
+@cached_state
+def _start_third_party_repair(works: Works, yuan: int) -> None:
+    finish_project(works)
+    leave_defect_unrepaired(works)
+    assign_repair(ProjectPages(works), 2, yuan)

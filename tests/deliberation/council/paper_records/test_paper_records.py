@@ -1,0 +1,208 @@
+"""A session held on paper is entered in one form and confirmed by a second attendee."""
+
+import re
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from builders import resolving
+from builders.page_navigation import Person, published_facts
+from builders.pictures import picture
+from micro_projects.community.inbox.models import Notification
+from micro_projects.deliberation.council import integrity
+from micro_projects.deliberation.council.convening.actions import due_motions
+from micro_projects.deliberation.council.paper_records.queries import became_due_after, find_record
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.extensions import db
+from micro_projects.web.formatting import ZONE
+from support.statements import SIGNED_IN, record_statements
+
+pytestmark = pytest.mark.founded
+
+CONFIRM = "核对无误，确认"
+
+
+def get_tokens(council, *numbers):
+    tokens = {member.person_id: member.token for member in council.hall.members}
+    return [tokens[council.member(n).id] for n in numbers]
+
+
+def format_time(council, minutes):
+    return f"{council.session.starts_at.astimezone(ZONE) + timedelta(minutes=minutes):%Y-%m-%dT%H:%M}"
+
+
+def hold_on_paper(council, *topics):
+    council.convene(*topics)
+    council.clock.move_to(council.session.starts_at + timedelta(days=3))
+
+
+def enter(council, changes=None, status=200, attendees=16):
+    fields = {
+        "started_at": format_time(council, 10),
+        "ended_at": format_time(council, 100),
+        "present": get_tokens(council, *range(1, attendees + 1)),
+        "scan": (BytesIO(picture(size=(200, 280))), "record.jpg"),
+    }
+    moderator = Person(council.app, "moderator")
+    return moderator.press(f"/sessions/{council.code}/paper", "提交记录", status, **fields | (changes or {}))
+
+
+def confirm(council, status=200):
+    page = Person(council.app, "council02").press(f"/sessions/{council.code}/paper/review", CONFIRM, status)
+    db.session.rollback()
+    return page
+
+
+def run_checks():
+    return [finding for check in integrity.CHECKS for finding in check()]
+
+
+@pytest.mark.each_database
+def test_record_takes_effect_on_confirmation_with_real_times(council, waiting):
+    hold_on_paper(council, "楼道照明", "停车")
+    council.tick()
+    Person(council.app, "moderator").follow("/desk", "补录纸面记录")
+    marks = {"no": (3, 4), "abstain": (5,), "recused": (6,), "away": (7,)}
+    fields = {f"item-1-{name}": get_tokens(council, *who) for name, who in marks.items()}
+    fields |= {"item-2-motion": "main", "item-2-text": "换灯", "item-2-no": get_tokens(council, *range(1, 9))}
+    page = enter(council, fields | {"online": get_tokens(council, 16)})
+    entered_at = council.now
+    assert "赞成11票，反对2票，弃权1票" in page.text
+    assert (council.session.state, council.hall.motions, council.hall.attendance) == ("convened", [], [])
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url.endswith("/paper/review"))
+    )
+    assert set(notified) == set(council.hall.names)
+
+    council.clock.forward(timedelta(hours=5))
+    member = Person(council.app, "council02")
+    review = member.follow("/desk", "核对纸面记录")
+    scan = re.search(r'href="(/files/[^"]+)"', review.html)[1]
+    assert member.client.get(scan, buffered=True).status_code == 200
+    assert Person(council.app, "resident01").client.get(scan).status_code in (403, 404)
+    confirm(council)
+
+    session = council.session
+    assert session.state == "stood"
+    assert session.opened_at == session.starts_at.replace(microsecond=0) + timedelta(minutes=10)
+    assert session.ended_at == session.starts_at.replace(microsecond=0) + timedelta(minutes=100)
+    results = [(m.state, m.base, m.entitled, m.ayes) for m in council.hall.motions]
+    assert results == [("carried", 20, 14, 11), ("lost", 21, 16, 8)]
+    assert council.item(3).state == "put_off"
+    minutes = member.open(f"/sessions/{council.code}/minutes").text
+    assert re.search(rf"{entered_at.astimezone(ZONE).day}日[^，]*09:00补录", minutes)
+    assert f"表决时不在场：{council.hall.names[council.member(7).id]}" in minutes
+    assert "线上到会1人" in minutes
+    assert "抽签" not in minutes
+    assert run_checks() == []
+
+
+def test_invalid_paper_record_shows_error_and_keeps_input(council, waiting):
+    waiting.interested = {council.member(9).id}
+    hold_on_paper(council, "楼道照明")
+    first_member = get_tokens(council, 1)
+    for changes, error in [
+        ({"started_at": format_time(council, -1)}, "不早于通知"),
+        ({"ended_at": format_time(council, 5)}, "结束时间要在"),
+        ({"item-1-no": get_tokens(council, 20)}, "第1项：.*不在到会名单"),
+        ({"item-1-no": first_member, "item-1-away": first_member}, "第1项：.*不止一次"),
+        ({"item-1-no": get_tokens(council, 9)}, "第1项：.*须回避"),
+        ({"item-1-away": get_tokens(council, 1, 2)}, "第1项：表决时人数不够"),
+        ({"item-2-motion": "main"}, "第2项：动议没有文字"),
+        ({"item-2-text": "换灯"}, "第2项：.*却选了"),
+    ]:
+        page = enter(council, changes, 422)
+        assert re.search(error, page.text)
+        assert len(re.findall(r'checked[^>]*name="present"', page.html)) == 16
+        assert 'name="scan-kept"' in page.html
+    assert "请附上签过字" in enter(council, {"scan": ""}, 422).text
+    assert find_record(council.session.id) is None
+
+
+def test_returned_record_is_corrected_before_anyone_can_confirm(council, waiting):
+    hold_on_paper(council)
+    enter(council)
+    path = f"/sessions/{council.code}/paper"
+    for login in ("council20", "moderator"):
+        assert Person(council.app, login).client.post(f"{path}/confirm").status_code == 403
+    slow = Person(council.app, "council04")
+    stale = slow.open(f"{path}/review")
+    Person(council.app, "council03").press(f"{path}/review", "退回纸面记录", reason="表决的是顺延")
+    slow.press(stale, CONFIRM, 409)
+    assert "表决的是顺延" in Person(council.app, "moderator").follow("/desk", "更正被退回").text
+    enter(council, {"item-1-motion": "defer", "scan": ""})
+    assert "内容有了变化" in slow.press(stale, CONFIRM, 409).text
+    confirm(council)
+    assert [choice for *_, choice in council.hall.decisive()] == ["defer"]
+
+
+def test_results_that_changed_since_entry_are_not_confirmed(council, waiting):
+    hold_on_paper(council)
+    enter(council)
+    council.recuse(5)
+    assert "不能照原样确认" in confirm(council, 409).text
+    assert council.session.state == "convened"
+
+
+def test_challenge_is_voted_on_first(council, waiting):
+    hold_on_paper(council)
+    council.challenge(5)
+    assert "回避申请要先表决" in enter(council, status=422).text
+    enter(council, {f"item-1-{get_tokens(council, 5)[0]}-motion": "recuse"})
+    confirm(council)
+    assert [(m.kind, m.ayes) for m in council.hall.motions] == [("recuse", 15), ("main", 15)]
+
+
+def test_record_without_quorum_decides_nothing(council, waiting):
+    hold_on_paper(council)
+    assert "表决都不算数" in enter(council, attendees=13).text
+    confirm(council)
+    assert (council.session.state, council.session.without_quorum, waiting.decided) == ("adjourned", True, [])
+
+
+def test_unconfirmed_record_lapses_without_a_claim_about_quorum(council, waiting):
+    hold_on_paper(council)
+    enter(council)
+    council.clock.forward(timedelta(days=8))
+    council.pass_days(1)
+    assert council.session.state == "convened"
+    council.pass_days(1)
+    assert (len(published_facts("session.unrecorded")), published_facts("session.adjourned")) == (1, [])
+    assert "人数不够" not in Person(council.app, "resident01").open(f"/sessions/{council.code}").text
+
+
+def test_past_session_cannot_go_live_but_can_be_reported_as_not_held(council, waiting):
+    hold_on_paper(council)
+    moderator = Person(council.app, "moderator")
+    assert moderator.client.post(f"/sessions/{council.code}/begin").status_code == 409
+    assert "台风" in moderator.press(f"/sessions/{council.code}", "登记为没有召开", reason="台风").text
+    assert len(due_motions(council.founded.community, council.now)) == 1
+
+
+def test_pages_stay_within_the_query_budget(council, waiting):
+    hold_on_paper(council, *"甲乙丙丁戊")
+    enter(council)
+    moderator = Person(council.app, "moderator")
+    for page in ("paper", "paper/review"):
+        with record_statements() as statements:
+            moderator.open(f"/sessions/{council.code}/{page}")
+        assert len(statements) <= SIGNED_IN
+
+
+@pytest.mark.integration
+def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
+    _, proposal = resolving.priced_proposal(council)
+    findings = run_checks()  # the builder opens the cycle without a session
+    assert became_due_after("proposal.advance", proposal.id, proposal.state_since - timedelta(seconds=1))
+    hold_on_paper(council)
+    enter(council)
+    db.session.rollback()
+    assert proposal.state == "deliberating"
+    council.clock.forward(timedelta(days=1))
+    confirm(council)
+    assert proposal.state == "advanced"
+    assert log_queries.newest(proposal.id, "D2")[0].posted_at == council.now
+    assert run_checks() == findings
+    assert resolving.verify_bundle(council, "FT-LH/2026", tmp_path) == []

@@ -1,0 +1,31 @@
+"""A community with an open cycle, a drawn supervisor, and projects carried by people."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from builders.project_pages import ProjectPages
+from builders.projects import Works
+
+if TYPE_CHECKING:
+    from flask import Flask
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+
+@pytest.fixture
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
+    """The community, its cycle open, a supervisor drawn for every project."""
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder
+
+
+@pytest.fixture
+def pages(works: Works) -> ProjectPages:
+    """The pages of the project that is being carried."""
+    return ProjectPages(works)

@@ -1,0 +1,136 @@
+"""Invited providers, their paper documents, and services under contract."""
+
+import re
+
+import pytest
+
+from builders.bank import refused
+from builders.projects import SUPERVISOR, credit
+from micro_projects.community.people import queries as people_queries
+from micro_projects.demo.visitor import Stuck
+from micro_projects.execution.contractors.rules import check_sign
+from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.project import award_queries, queries
+from micro_projects.execution.providers import actions as provider_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.transactions import begin_write
+from support.integrity_checks import findings
+from support.terms import takes_office
+
+pytestmark = pytest.mark.founded
+
+DETAILS = {"name": "莲花曲艺社", "owner": "何社长", "address": "莲花路 9 号", "phone": "0000-3000009"}
+
+
+def invite(officer, **fields):
+    page = officer.submit("/contractors/invite", **DETAILS, **fields)
+    db.session.rollback()
+    return page, award_queries.contractor(page.path.split("/")[2])
+
+
+def test_invited_social_organisation_can_activate_own_account(forms):
+    officer, code = forms.sign_in("officer"), "52440300DEM000009"
+    with pytest.raises(Stuck, match="422"):
+        invite(officer)
+    page, contractor = invite(officer, credit_code=code + check_sign(code))
+    assert (contractor.kind, contractor.on_paper) == ("social", False)
+    with pytest.raises(Stuck, match="已经在名录里"):
+        invite(officer, credit_code=contractor.credit_code)
+    page = officer.send(page, "/activation-code")
+    provider, password = forms.sign_in(""), "tea and opera on friday 7"
+    chosen = provider.submit("/activate", code=re.search('<p class="code">(.*?)<', page.html)[1])
+    provider.send(chosen, login="quyishe", password=password)
+    assert DETAILS["name"] in provider.get("/contractor").html
+    with pytest.raises(Stuck, match="还没有账号的单位"):
+        officer.send(page, "/activation-code")
+
+
+def test_an_officer_tied_to_a_provider_gets_no_activation_code(works, forms):
+    takes_office(works.founded, "resident40", "officer", "FT")
+    with begin_write() as now:
+        details = works.firm(9, holders=(people_queries.secret(works.as_("resident40").id, "name"),))
+        contractor = provider_actions.invite_provider(
+            works.as_("officer"), details, "何社长", now, on_paper=True
+        )
+    with refused("tied_to_firm"), begin_write() as now:
+        provider_actions.issue_activation_code(works.as_("resident40"), contractor, now)
+
+
+@pytest.mark.integration
+def test_staff_act_for_a_provider_only_while_the_officer_allows_it(works, forms):
+    works.to_execution()
+    with pytest.raises(Stuck, match="403"):
+        forms.open("worker1", "/milestones/1/deliver")
+    forms.sign_in("officer").submit(f"/contractors/{credit(1)}/speaker", "/paper")
+    assert "代录：提交节点" in forms.open("worker1").text
+    with pytest.raises(Stuck, match="403"):
+        forms.open("worker9", "/milestones/1/deliver")
+    with pytest.raises(Stuck, match="代录要附上"):
+        forms.submit("worker1", "/milestones/1/deliver", text="已送到。")
+    assert (
+        "照纸质材料代录" in forms.submit("worker1", "/milestones/1/deliver", ["paper"], text="已送到。").text
+    )
+    assert "照纸质材料代录" in forms.sign_in("contractor1").get("/letters").text
+    with pytest.raises(Stuck, match="还没有登记到货"):
+        forms.submit("contractor1", "/milestones/2/deliver", text="已送到。")
+
+
+def test_a_competing_quotation_cannot_be_entered_from_paper(works, forms):
+    works.born(Money.yuan(60_000)).procuring()
+    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
+    with pytest.raises(Stuck, match="要密封"):
+        forms.submit(
+            "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="58000", days="9"
+        )
+
+
+@pytest.mark.integration
+def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
+    works.born(Money.yuan(6_000), "service").procuring()
+    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
+    forms.submit(
+        "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="6000", days="1"
+    )
+    works.opened()
+    with begin_write() as now:
+        award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
+    works.pass_days(14)
+    forms.submit("officer", "/contract")
+    contract = queries.contract(works.project.id)
+    assert (contract.ends_on, contract.retention) == (contract.starts_on, 0)
+    works.executing().pass_days(3)
+    assert not queries.list_overdue_tasks(works.project.id, works.now)
+    visit = forms.open(SUPERVISOR, "/visits/new").text
+    assert "到场人数" in visit
+    assert "围挡" not in visit
+    assert "提交节点" in forms.sign_in("worker1").get("/desk").text
+
+    session = {
+        "text": "演出一场。",
+        "lines-0-delivered_on": str(contract.ends_on),
+        "lines-0-title": "粤曲",
+        "lines-0-quantity": "50",
+    }
+    with pytest.raises(Stuck, match="请添加至少一张照片"):
+        forms.submit("worker1", "/milestones/1/deliver", ["paper"], **session)
+    forms.submit("worker1", "/milestones/1/files", ["file"], alt="演出现场")
+    forms.submit("worker1", "/milestones/1/deliver", ["paper"], **session)
+    works.inspected(1)
+    with pytest.raises(Stuck, match="403"):
+        forms.submit("worker1", "/milestones/1/verify", passed="yes")
+    forms.submit("worker2", "/milestones/1/verify", passed="yes")
+    forms.submit("worker1", "/acceptance/request", ["paper"], text="已完成。", asked="40", satisfied="38")
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    forms.submit("worker1", "/payee-account", ["paper"], bank="青禾银行", number="4000020109200001")
+    forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
+    forms.submit("worker2", "/payments/1", action="/verify")
+    assert "照纸质材料代录" in forms.submit("finance", "/payments/1", action="/release").text
+    works.pass_days(14)
+    forms.submit("worker1", "/account/agree", ["paper"])
+    forms.submit("finance", "/settle", text="无争议。")
+    account = queries.settlement(works.project.id)
+    assert (account.paid, account.retention, account.penalty) == (Money.yuan(6_000), ZERO, ZERO)
+    assert forms.open("", "/delivery").text.count(contractor.name) == 6
+    assert findings() == []

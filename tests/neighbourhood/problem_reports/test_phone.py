@@ -1,0 +1,88 @@
+"""A grid worker's round: my grid, today, answered on the spot, also without a connection."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from neighbourhood.test_pages import signed_in, text
+
+from builders.problem_reports import Neighbourhood
+from micro_projects.community.places import map_queries
+from micro_projects.extensions import db
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
+from support.founded import PASSWORD
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+pytestmark = pytest.mark.founded
+KEY = "0123456789abcdef" * 2
+
+
+def test_mobile_page_shows_unmoderated_report_only_to_handler(here: Neighbourhood, client) -> None:
+    report = here.trouble("垃圾没人收", "", stranger=GuestReporter())
+    for login, reads in (("resident40", True), ("worker9", False), ("contractor1", False)):
+        signed_in(client, login)
+        assert ("垃圾没人收" in text(client.get(f"/supervise/matters/{report.code}"))) is reads, login
+
+
+def test_mobile_answer_sent_twice_is_recorded_once(here: Neighbourhood, client) -> None:
+    report = here.trouble("垃圾没人收")
+    here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
+    signed_in(client, "resident40")
+    page = text(client.get("/supervise"))
+    assert "今日巡办" in page
+    assert page.count("垃圾堆放") == 1
+    address = f"/supervise/matters/{report.code}"
+    assert "垃圾没人收" in text(client.get(address))
+    read = f"居民反映的{report.code}已经答复；解决没有解决，由反映人说。"
+    entry = {"key": KEY, "written_at": int(here.now.timestamp()), "text": "已经清走", "read": read}
+    changed = client.post(address, data={**entry, "read": "别的话"})
+    assert (changed.status_code, changed.json) == (409, {"read": [read]})
+    for _again in range(2):
+        assert client.post(address, data=entry).json == {"url": f"/matters/{report.code}"}
+    assert [turn.text for turn in queries.list_history_entries(report.id)] == ["垃圾没人收", "已经清走"]
+    late = client.post(address, data={**entry, "key": KEY[::-1]})
+    assert late.status_code == 409
+    assert "现在不由您办理" in text(client.get(address))
+
+
+@pytest.mark.browser
+def test_answer_written_offline_is_sent_on_reconnect(here: Neighbourhood, page: Page) -> None:
+    report = here.trouble("垃圾没人收")
+    db.session.rollback()
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.goto("/sign-in?next=/supervise")
+    page.fill("[name=login]", "resident40")
+    page.fill("[name=password]", PASSWORD)
+    page.click("main button[type=submit]")
+    page.get_by_text("没有网络也能办").first.wait_for()
+    page.context.set_offline(True)
+    page.get_by_role("link", name="垃圾堆放").click()
+    page.fill("[name=text]", "已经清走")
+    page.get_by_role("button", name="下一步：预览将公开的内容").click()
+    page.get_by_role("button", name="发送并公开").click()
+    page.get_by_text("等有网络时自动发出").wait_for()
+    page.context.set_offline(False)
+    page.get_by_text("已经收到").wait_for()
+    assert here.read(report).state == "answered"
+
+
+@pytest.mark.browser
+def test_phone_geolocation_assigns_report_to_grid(here: Neighbourhood, page: Page) -> None:
+    map_ = map_queries.in_force(here.founded.community)
+    assert map_ is not None
+    area = next(candidate for candidate in map_.drawing.areas if candidate.code == "FT-LH-G3")
+    lon, lat = map_.drawing.to.position(area.x, area.y)
+    db.session.rollback()
+    page.context.grant_permissions(["geolocation"])
+    page.context.set_geolocation({"longitude": lon / 1e6, "latitude": lat / 1e6})
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.goto("/c/FT-LH/matters/new")
+    page.get_by_label("问题简述").fill("路灯不亮")
+    page.get_by_role("button", name="用手机定位").click()
+    page.get_by_text("已经定位").wait_for()
+    page.get_by_role("button", name="发给社区").click()
+    page.get_by_text("路灯不亮（第3网格）").first.wait_for()

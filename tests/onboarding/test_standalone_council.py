@@ -1,0 +1,124 @@
+"""Without a district, a council's own approver and reviewer take a proposal through an appeal to approval."""
+
+import io
+import re
+from datetime import timedelta
+
+import pytest
+from onboarding.first_vote import Town
+
+from builders.sole_community import HOLDERS, MEMBERS, PLACE, activate, issue_codes, join, run_wizard
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.ops.doctor import examine
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import verify
+from micro_projects.web import sole_community
+from support.ballot import stamp_newest_migration
+
+pytestmark = pytest.mark.integration
+REJECTION = {"outcome": "rejected", "answer": "到现场看过，是公共地方。"}
+CYCLE = f"{PLACE}-2026"
+
+
+class Council(Town):
+    def __init__(self, app, clock):
+        self.app, self.clock, self.place = app, clock, PLACE
+        browsers = {HOLDERS["admin"]: run_wizard(app)}
+        browsers |= {
+            name: activate(app, name) for name in sorted({*HOLDERS.values(), *MEMBERS} - browsers.keys())
+        }
+        self.people = {role: browsers[name] for role, name in HOLDERS.items()}
+        self.people |= {f"member{n}": browsers[MEMBERS[n % len(MEMBERS)]] for n in range(1, 10)}
+        codes = issue_codes(self.people["worker"], 3)
+        self.residents = [join(app, code, "郑居民", f"5栋{n}01") for n, code in enumerate(codes, 1)]
+
+    def wait(self, days):
+        self.go(self.clock.at + timedelta(days=days))
+
+    def open_year(self):
+        moderator = self.people["moderator"]
+        moderator.submit(
+            moderator.submit(f"/c/{PLACE}/cycles/new", proposing_to="2026-03-27", preview="1"), confirm="1"
+        )
+        self.sitting()
+        self.people["officer"].submit(f"/c/{PLACE}/2026/open")
+        self.see_through(f"{CYCLE}-C1")
+
+    def reject_by_panel(self, objection):
+        self.wait(2)
+        draw_url = re.search(r"/lots/[\w.-]+", self.people["worker"].get(objection).text)[0]
+        for witness in ("worker", "affairs"):
+            self.people[witness].submit(draw_url, number="385")
+        for member in (self.people[f"member{n}"] for n in range(1, 6)):
+            for step, fields in (("/acknowledge", {}), ("/vote", REJECTION)):
+                if member.get(objection).form(step):
+                    member.submit(objection, step, **fields)
+
+    def import_project(self):
+        worker, ledger = self.people["worker"], "项目名称,年度,预算（元）,状态\n凉亭翻新,2026,18000,待采购"
+        worker.submit(worker.submit("/imported-projects", pasted=ledger), "/confirm")
+        self.people["finance"].submit(f"/imported-projects/{CYCLE}-TZ001", "/confirm", source="budget")
+
+    def file_objection(self, notice):
+        resident = self.residents[2]
+        page = resident.get(f"/notices/{notice}/object")
+        url = resident.submit(
+            page, "/object", about=page.form("/object").choices["about"][-1], text="地点不是公共地方。"
+        ).path
+        return resident, url
+
+
+def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, clock, tmp_path):
+    council, code = Council(app, clock), f"{CYCLE}-001"
+    approver, reviewer = council.people["officer"], council.people["district"]
+    council.open_year()
+    council.wait(3)
+    text = {
+        "title": "坡道加装扶手",
+        "problem": "老人上下不方便。",
+        "wish": "装上扶手。",
+        "location": "三号楼前",
+    }
+    council.residents[0].submit(
+        f"/c/{PLACE}/2026/proposals/new", kind="works", estimate="6000", send="1", **text
+    )
+    for resident in council.residents[1:]:
+        resident.submit(f"/proposals/{code}", "/second")
+    approver.submit(f"/bulk/{CYCLE}/screening", "/screening")
+    council.see_through(f"{CYCLE}-D1")
+    council.sitting()
+    council.make_ready(code)
+
+    council.wait(1)
+    resident, objection = council.file_objection(f"{CYCLE}-D2")
+    council.reject_by_panel(objection)  # the only approver screened the proposal, and is recused
+    resident.submit(objection, "/appeal", text="请再到现场看看。")
+    reviewer.submit(objection, "/acknowledge")
+    reviewer.submit(objection, "/decide", **REJECTION)
+    resident.submit(objection, "/accept")
+    council.see_through(f"{CYCLE}-D2")
+    council.sitting()
+    council.see_through(f"{CYCLE}-D3")
+    meeting = {"meeting_number": "1号", "meeting_on": f"{clock.at:%Y-%m-%d}"}
+    approver.submit(f"/proposals/{code}/decision", approved="yes", reason="程序完备。", **meeting)
+    council.import_project()
+    council.wait(1)
+
+    with app.app_context():
+        assert project_queries.project(code).state == "funded"
+        sole_community.forget()  # as in a process of its own
+        stamp_newest_migration(app.extensions["settings"].database_url)
+        assert examine(app) == []
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
+    assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
+    pages = {objection: resident}
+    for browser in (resident, *(council.people[role] for role in HOLDERS)):
+        for start in ("/desk", f"/projects/{code}", f"/c/{PLACE}/2026"):
+            pages |= dict.fromkeys(
+                re.findall(r'<a [^>]*href="(/[^"#?.]*)"', browser.get(start).text), browser
+            )
+    mentions = {
+        url: re.findall(r".{0,9}(?:街道(?!平安办)|区专员).{0,9}", browser.client.get(url).text)
+        for url, browser in pages.items()
+    }
+    assert {url: found for url, found in mentions.items() if found} == {}

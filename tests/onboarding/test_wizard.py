@@ -1,0 +1,139 @@
+"""A council sets itself up in the browser and admits residents without ID numbers."""
+
+import re
+from datetime import timedelta
+
+import pytest
+
+from builders.sole_community import (
+    COMMUNITY,
+    PASSWORD,
+    PEOPLE,
+    PLACE,
+    activate,
+    issue_codes,
+    join,
+    open_browser,
+    run_wizard,
+)
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.onboarding import setup_code
+from micro_projects.web import sole_community
+from micro_projects.web.i18n.messages import build_message, format_message
+
+ANSWERS = COMMUNITY | PEOPLE | {"step": "3", "login": "admin", "password": PASSWORD}
+RESIDENT = {"name": "郑居民", "household": "5栋101", "adult": "y", "place": PLACE}
+
+
+def count_residents(app):
+    with app.app_context():
+        return people_queries.roll_size(place_queries.place(PLACE).id)
+
+
+@pytest.mark.each_database
+def test_wizard_creates_one_community_and_no_district(app, client):
+    admin = run_wizard(app, features="mediation")
+    with app.app_context():
+        (place,) = place_queries.below([""])
+        assert (place.level, place.parent_id) == ("community", None)
+        assert place.uses("mediation")
+        assert not place.uses("bank")
+    assert count_residents(app) == 2
+    plan = admin.get(f"/c/{PLACE}/cycles/new").form(names=frozenset({"pool"})).values
+    assert (plan["pool"], plan["seconders"]) == (["200000.00"], ["2"])
+    assert "身份证" not in client.get(f"/c/{PLACE}").text
+    assert "钱复" in client.get(f"/c/{PLACE}/responsibilities").text
+    assert client.post("/start/community", data=ANSWERS).status_code == 409
+
+
+def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
+    assert client.post("/start/community", data=ANSWERS).status_code == 403
+    client.post("/start", data={"code": setup_code.new_code()})
+    for change, message in (
+        ({"district": "赵批"}, "赵批已经担任“审批人”"),
+        ({"finance": "陈一"}, "陈一已经担任“管理员”"),
+        ({"members": "陈一\n林二 黄三\n周四"}, "第2行无法识别"),
+        ({"members": "陈一 1380000000\n林二\n周四"}, "第1行无法识别"),
+        ({"members": "陈一\n林二\n陈 一"}, "第3行的姓名重复"),
+        ({"members": "陈一"}, "3到60位"),
+        ({"budget": "很多"}, "这样的金额"),
+        ({"password": "short"}, "密码太短"),
+    ):
+        refused = client.post("/start/community", data=ANSWERS | change)
+        assert refused.status_code == 422
+        assert all(text in refused.text for text in (message, "柳荫社区", "王工"))
+        assert PASSWORD not in refused.text
+    assert "黄 三" in client.post("/start/community", data=ANSWERS | {"back": "1"}).text
+    assert place_queries.district() is None
+
+
+@pytest.mark.parametrize(("preset", "approver"), [("standalone", "审批人"), ("standard", "街道专员")])
+def test_only_standalone_preset_renames_official_roles(app, preset, approver):
+    admin = run_wizard(app, preset=preset)
+    assert f">{approver}<" in admin.get(f"/people/{PLACE}").text
+    admin.client.cookies.set("lang", "en")
+    assert (">approver<" in admin.get(f"/people/{PLACE}").text) == (preset == "standalone")
+    with app.app_context():
+        sole_community.load()
+        assert build_message("街道专员").chinese() == approver
+        assert format_message("这条街道太暗", {}, "zh") == "这条街道太暗"
+
+
+def test_an_invitation_admits_one_new_resident(app, client, clock):
+    admin = run_wizard(app)
+    used, spare = issue_codes(admin, 2)
+    resident = join(app, used.lower(), "郑居民", "5栋101")
+    assert client.post("/join", data=RESIDENT | {"code": used, "name": "冯居民"}).status_code == 422
+    assert "已经登记过" in client.post("/join", data=RESIDENT | {"code": spare}).text
+    member = {"code": spare, "name": "陈一", "phone": "13800000002"}
+    assert "已经登记过" in client.post("/join", data=RESIDENT | member).text
+    assert spare in open_browser(app).submit("/activate", code=spare).text
+    assert resident.client.get(f"/c/{PLACE}/invitations").status_code == 403
+    with pytest.raises(AssertionError, match="422"):
+        resident.submit("/account/phone", phone="13900000001", password="wrong")
+    assert resident.submit("/account/phone", phone="13900000001", password=PASSWORD).path == "/account"
+
+    admin.submit(f"/c/{PLACE}/invitations", "/revoke")
+    assert client.post("/join", data=RESIDENT | {"code": spare, "name": "冯居民"}).status_code == 422
+    (old,) = issue_codes(admin, 1)
+    clock.forward(timedelta(days=31))
+    assert client.post("/join", data=RESIDENT | {"code": old, "name": "冯居民"}).status_code == 422
+    assert count_residents(app) == 3
+
+
+def test_staff_approval_admits_a_resident_and_later_resets_their_password(app):
+    admin, waiting = run_wizard(app), f"/c/{PLACE}/requests"
+    for _ in range(2):
+        resident = open_browser(app)
+        code = re.search(r'big-code"[^>]*>([^<]+)<', resident.submit("/join", **RESIDENT).text)[1]
+        assert "社区还在核对" in resident.submit("/activate", code=code).text
+        admin.submit(re.search(rf"{waiting}/[\w-]+", admin.get(waiting).text)[0], "/confirm")
+        assert (
+            resident.submit(resident.submit("/activate", code=code), password=PASSWORD).path
+            == "/activate/done"
+        )
+        assert count_residents(app) == 3
+
+
+def test_people_are_added_later_without_id_numbers(app):
+    admin = run_wizard(app)
+    admin.submit(f"/c/{PLACE}/roll/new", name="褚奶奶", household="1栋101")
+    role = {"login": "wei", "name": "卫会计", "role": "finance", "from_on": "2026-03-02"}
+    admin.submit(f"/people/{PLACE}", **{f"giving-{name}": value for name, value in role.items()})
+    (code,) = issue_codes(admin, 1)
+    activate(app, "卫会计").submit("/join", **RESIDENT | {"name": "卫会计", "code": code})
+    with app.app_context():
+        assert people_queries.entry_of(people_queries.account("wei").person_id)
+    assert count_residents(app) == 4
+
+
+def test_settings_change_menus_admission_and_grids(app, client):
+    admin, link = run_wizard(app), f"/c/{PLACE}/mediation"
+    before = admin.get(f"/c/{PLACE}").text
+    admin.submit(f"/c/{PLACE}/settings", features="mediation", needs_id_number="y", grids="第1网格\n第1网格")
+    assert client.get("/join").location == "/register"
+    with app.app_context():
+        assert [grid.code for grid in place_queries.grids(place_queries.place(PLACE).id)] == [f"{PLACE}-G1"]
+    assert link in admin.get(f"/c/{PLACE}").text
+    assert link not in before

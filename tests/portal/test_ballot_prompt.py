@@ -1,0 +1,57 @@
+"""The first page calls to a ballot those whose ballot it is."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from builders import counter
+from builders.visitors import Visits
+from micro_projects.demo.founding import OTHER
+from micro_projects.kernel.clock import ManualClock
+from support import open_round
+from support.databases import Databases
+from support.founded import PASSWORD
+
+BALLOT = 'href="/rounds/FT-LH-2026-R1/vote"'
+
+
+@pytest.fixture
+def database_url(databases: Databases, database_kind: str, run_folder: Path, home: Path) -> str:
+    """With an open round."""
+    return open_round.url(databases, database_kind, run_folder, home)
+
+
+@pytest.fixture
+def clock(database_url: str, run_folder: Path) -> ManualClock:
+    """While residents vote."""
+    return ManualClock(open_round.opened_at(run_folder, database_url))
+
+
+@pytest.fixture
+def visits(inside, clock):
+    return Visits(inside, clock)
+
+
+def home_pages(visits, who):
+    """As everybody has it, and in 长辈版."""
+    for size in ("normal", "large"):
+        visits.sends(who, "/preferences", size=size)
+        yield visits.browser(who).get("/").text
+
+
+def register_resident(visits, worker, place):
+    counter.open_account(visits, counter.add_resident(visits, worker, place), "xiulan", PASSWORD)
+
+
+def test_home_page_links_ballot_only_for_residents_on_frozen_roll(visits):
+    register_resident(visits, "worker1", "FT-LH")
+    assert [BALLOT in page for page in home_pages(visits, "xiulan")] == [False, False]
+    counter.remove_resident(visits, counter.person_of("resident05"))
+    assert [BALLOT in page for page in home_pages(visits, "resident05")] == [True, True]
+
+
+def test_home_page_does_not_invite_resident_to_vote_in_other_community(visits):
+    register_resident(visits, "worker9", OTHER)
+    assert ["投票选您想先办的项目" in page for page in home_pages(visits, "xiulan")] == [False, False]

@@ -1,0 +1,60 @@
+"""A desk that is longer than it lists says so, and what others have to do takes no place on it."""
+
+from dataclasses import replace
+
+import pytest
+
+from builders import conditions
+from builders.proposals import TEXT
+from micro_projects.deliberation.discussion import task_queries as discussion_task_queries
+from micro_projects.kernel.actor import Holding
+from micro_projects.kernel.tasks import MOST
+from micro_projects.proposals import task_queries
+from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.web.transactions import begin_write
+from support.founded import PASSWORD
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, client):
+    many = [
+        story.seconded(replace(TEXT, title=f"第{n}处的休息座椅"), f"resident{20 + n % 40}")
+        for n in range(MOST + 1)
+    ]
+    *first, last = many
+    worker, officer = story.as_("worker1"), story.as_("officer")
+
+    def task_codes(list_tasks, actor):
+        return [item.args["code"] for item in list_tasks(actor, story.now)]
+
+    client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
+    page = client.get("/desk").text
+    assert f"至少有 {MOST} 项待办" in page
+    assert f"只列最急的 {MOST} 件" in page
+    assert task_codes(task_queries.list_tasks, officer) == [proposal.code for proposal in first]
+
+    with begin_write() as now:
+        for proposal in first:
+            screening_actions.prepare_screening(worker, proposal, None, "没有发现问题。", now)
+    assert task_codes(task_queries.list_tasks, worker) == [last.code]
+
+    with begin_write() as now:
+        for proposal in many:
+            screening_actions.screen(officer, proposal, True, None, "形式要件齐备。", now)
+    assert "至少有" not in client.get("/desk").text
+    story.pass_until(last, "deliberating")
+    with begin_write() as now:
+        for proposal in first:
+            conditions.give_legality_opinion(officer, proposal, now)
+    counsel = replace(officer, holdings=(Holding("counsel", 0, last.path),))
+    assert task_codes(discussion_task_queries.list_tasks, counsel) == [last.code]
+    assert len(task_codes(discussion_task_queries.list_tasks, officer)) == len(many)
+
+
+def test_person_with_two_roles_gets_task_once(story):
+    proposal = story.advanced()
+    both = replace(
+        story.as_("worker1"), holdings=story.as_("worker1").holdings + story.as_("officer").holdings
+    )
+    assert [item.args["code"] for item in task_queries.list_tasks(both, story.now)] == [proposal.code]

@@ -1,0 +1,13 @@
+"""Read a user's task list as its page shows it."""
+
+from flask import current_app
+
+from micro_projects.portal import task_list
+
+
+def find_task_lines(actor, now, words):
+    """Return the actor's task list lines containing `words`; ``waits`` marks those waiting for others."""
+    with current_app.test_request_context():
+        shown = task_list.build_page_context(actor, now)
+    every = [line | {"waits": part == "others"} for part in ("lines", "others") for line in shown[part]]
+    return [line for line in every if words in line["what"]]

@@ -1,0 +1,132 @@
+"""A right bundle passes, whole and in every form it comes in; what could not be told is said."""
+
+from __future__ import annotations
+
+import ast
+import io
+import zipfile
+from pathlib import Path
+
+import pytest
+from verification.verifying.bench import SIGNER, unpacked, zipped
+from verification.verifying.conftest import Ask, finding_codes, run_verifier
+from verification.verifying.story import build_sample_log
+
+from micro_projects.verification.verifying import messages, progress
+from micro_projects.verification.verifying.command import run
+from micro_projects.verification.verifying.runner import NAMES
+
+SOURCES = Path(messages.__file__).parent
+
+
+def test_sample_bundle_passes_and_exercises_every_check(ask: Ask) -> None:
+    bench = build_sample_log()
+    status, report = ask(bench.files(), "--at-least", f"5:{bench.tree.root(5).hex()}")
+    assert (status, report["ok"], report["findings"]) == (0, True, [])
+    assert [name for name in NAMES if not report["checked"][name]] == []
+    assert finding_codes(report, "cannot") == {
+        ("content", "part_redacted"),
+        ("consistency", "key_unproved"),
+        ("readable", "page_words"),
+    }
+    size = len(bench.entries)
+    assert report["logs"]["QH"] == {
+        "origin": SIGNER.name,
+        "root": bench.tree.root(size).hex(),
+        "seen": size,
+        "size": size,
+    }
+
+
+@pytest.mark.parametrize("form", ["folder", "deflated"])
+def test_bundle_verifies_as_folder_and_compressed_zip(tmp_path: Path, form: str) -> None:
+    files = build_sample_log().files()
+    what = (
+        unpacked(files, tmp_path / "made")
+        if form == "folder"
+        else zipped(files, tmp_path / "made.zip", zipfile.ZIP_DEFLATED)
+    )
+    assert run_verifier(what)[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("language", "last"),
+    [
+        ("zh", "没有发现自相矛盾的地方；但公钥没有和别处的对照过"),
+        ("en", "No contradiction found, but the key was not compared"),
+    ],
+)
+def test_report_lists_unchecked_items_in_both_languages(tmp_path: Path, language: str, last: str) -> None:
+    out = io.StringIO()
+    assert run([str(zipped(build_sample_log().files(), tmp_path / "b.zip")), "--lang", language], out) == 0
+    lines = out.getvalue().splitlines()
+    assert lines[-1].startswith(last)
+    assert sum(line.startswith("? ") for line in lines) == 4
+
+
+def test_report_language_follows_environment_locale(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("LC_ALL", "LC_MESSAGES"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("LANG", "en_GB.UTF-8")
+    assert messages.choose_language(None) == "en"
+    monkeypatch.setenv("LANG", "C.UTF-8")
+    assert messages.choose_language(None) == "zh"
+
+
+def test_failure_line_shows_check_location_and_message(tmp_path: Path) -> None:
+    files = build_sample_log().files() | {"data/ledger.csv": b"code,cost\nFT-LH-2026-001,1\n"}
+    out = io.StringIO()
+    assert run([str(zipped(files, tmp_path / "b.zip")), "--lang", "en"], out) == 1
+    first = out.getvalue().splitlines()[0]
+    assert first == "files: data/ledger.csv: is not what manifest.json names"
+
+
+def test_report_contains_no_terminal_escape_sequences(tmp_path: Path) -> None:
+    files = build_sample_log(
+        {("notice.released", 0): lambda f: f.update(notice="\x1b[2J\x1b]0;owned\x07")}
+    ).files()
+    out = io.StringIO()
+    run([str(zipped(files, tmp_path / "b.zip"))], out)
+    assert "\x1b" not in out.getvalue()
+
+
+def test_every_verifier_message_is_used_and_in_both_languages() -> None:
+    used: set[str] = set()
+    for path in SOURCES.rglob("*.py"):
+        if path.name.endswith("words.py"):
+            continue
+        used |= {
+            node.value
+            for node in ast.walk(ast.parse(path.read_text()))
+            if isinstance(node, ast.Constant) and isinstance(node.value, str)
+        }
+    assert [code for code in messages.WORDS if code not in used] == []
+    calls = {
+        argument.value
+        for path in SOURCES.rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Call)
+        and getattr(node.func, "id", "") in ("fault", "report_unchecked", "Unreadable", "Broken", "Fault")
+        for argument in node.args[1:2]
+        if isinstance(argument, ast.Constant)
+    }
+    assert calls <= messages.WORDS.keys()
+    for zh, en in messages.WORDS.values():
+        assert {part.partition(")")[0] for part in zh.split("%(")[1:]} == {
+            part.partition(")")[0] for part in en.split("%(")[1:]
+        }
+
+
+def test_progress_bar_is_shown_only_on_a_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+    class Terminal(io.StringIO):
+        def isatty(self) -> bool:
+            return True
+
+    monkeypatch.setattr(progress, "_AFTER", 0.0)
+    monkeypatch.setattr(progress, "_EVERY", 0.0)
+    shown, hidden = Terminal(), io.StringIO()
+    for to in (shown, hidden):
+        assert list(progress.Progress(to).over("files", ["a", "b"])) == ["a", "b"]
+    assert "2/2" in shown.getvalue()
+    assert shown.getvalue().endswith("\r")
+    assert hidden.getvalue() == ""

@@ -1,0 +1,156 @@
+"""The result's page: the picture, the reasons, ties with both orders, from what was kept, within its budget."""
+
+from __future__ import annotations
+
+import re
+from inspect import unwrap
+from pathlib import Path
+from random import Random
+
+import pytest
+from werkzeug.test import TestResponse
+
+from micro_projects.compat.legacy.voting import import_round
+from micro_projects.voting.counting import count, explain
+from micro_projects.voting.decryption import explanation_json
+from micro_projects.voting.decryption import queries as decryption_queries
+from micro_projects.voting.exclusive_groups import actions as exclusive_group_actions
+from micro_projects.voting.rounds import queries
+from micro_projects.web.transactions import begin_write
+from support import voids
+from support.client import Client
+from support.statements import record_statements
+from support.voting import VotingScenario
+from support.work_counter import count_calls
+
+pytestmark = pytest.mark.integration
+
+HEAD = """META
+key;value
+description;A round
+country;Poland
+unit;Somewhere
+instance;2024
+num_projects;{projects}
+num_votes;{ballots}
+budget;{budget}
+vote_type;approval
+rule;{rule}
+currency;PLN
+PROJECTS
+project_id;cost;name
+"""
+BY_HAND = "bridge;600;The bridge\nwell;500;The well\nlamp;500;The lamp\n"
+BALLOTS = ["bridge,well"] * 5 + ["bridge"] + ["lamp"] * 4
+
+
+def import_test_round(
+    story: VotingScenario, folder: Path, rule: str, projects: str, ballots: list[str], budget: int
+) -> str:
+    path = folder / "round.pb"
+    head = HEAD.format(rule=rule, budget=budget, projects=projects.count("\n"), ballots=len(ballots))
+    votes = "".join(f"{n};{ballot}\n" for n, ballot in enumerate(ballots))
+    path.write_text(f"{head}{projects}VOTES\nvoter_id;vote\n{votes}")
+    with begin_write() as now:
+        return import_round(path, "FT-LH", story.actor("admin"), now).code
+
+
+def text(answer: TestResponse, status: int = 200) -> str:
+    assert answer.status_code == status
+    return answer.get_data(as_text=True)
+
+
+def test_result_page_shows_ranking_budget_line_and_cumulative_spending(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    code = import_test_round(story, tmp_path, "greedy", BY_HAND, BALLOTS, 1_000)
+    page = text(client.get(f"/rounds/{code}/result"))
+    assert "1 个项目入选，共 600.00 PLN，预算 1,000.00 PLN。" in page
+    assert (
+        "<p>没有入选：得 5 票，排第 2 位；需要 500.00 PLN，轮到它时只剩 400.00 PLN，差 100.00 PLN。" in page
+    )
+    assert "投过票的人里再有 2 人也选它，它就会入选；费用不高于 400.00 PLN，它也会入选。" in page
+    well = page[page.index("<th", page.index('href="#p-well"') - 60) : page.index('href="#p-lamp"')]
+    assert re.findall(r'<rect class="bar-(\w+)"[^>]*', well) == ["track", "3", "track", "3", "0"]
+    assert 'x1="80.00%"' in well, "the budget is a line across the spending"
+    assert "累计 600.00 PLN" in page
+    assert "<h1>The well</h1><p>没有入选：" in text(client.get(f"/rounds/{code}/result/2"))
+    text(client.get(f"/rounds/{code}/result/9"), 404)
+
+
+def test_result_page_explains_equal_shares_round_by_round(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    code = import_test_round(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
+    page = text(client.get(f"/rounds/{code}/result"))
+    assert "第 1 轮由选它的人一起买下；需要 600.00 PLN，6 人出钱，每人最多出 100.00 PLN。" in page
+    assert "选它的 5 人一开始共有 600.00 PLN，本来够它需要的 500.00 PLN" in page
+    assert "他们的钱花在了：“The bridge” 500.00 PLN。" in page
+    assert (
+        "选它的 4 人一开始每人有 120.00 PLN，一共 480.00 PLN，不够它需要的 500.00 PLN；至少要有 5 人选它才够。"
+        in page
+    )
+    assert "均等份额法" in page
+    detail_page = text(client.get(f"/rounds/{code}/result/2"))
+    assert "选它的人的钱花到哪里" in detail_page
+    assert re.search(r"还剩.*?100\.00 PLN.*?一开始共有.*?600\.00 PLN", detail_page, re.S)
+    assert re.search(r"第 1 轮.*?The bridge.*?6.*?5", detail_page, re.S)
+
+
+def test_result_page_shows_both_orders_of_decisive_tie(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    projects = "a;5;Arch\nb;5;Bench\nc;1;Curb\n"
+    code = import_test_round(story, tmp_path, "greedy", projects, ["a,b"] * 3 + ["c"], 6)
+    page = text(client.get(f"/rounds/{code}/result"))
+    assert "并列影响了结果" in page
+    assert "按这个次序入选的是 “Arch”；换成 “Bench”、“Arch”，入选的是 “Bench”。" in page
+
+
+def test_result_page_uses_stored_explanations_without_recounting(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    """Nothing is counted to show it, however many ballots there are."""
+    code = import_test_round(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
+    round_ = queries.round_or_404(code)
+    for line in queries.result(round_.id):
+        assert line.allocation
+        assert explanation_json.read(line.allocation.explanation).project == line.project.code
+    with count_calls() as ran:
+        text(client.get(f"/rounds/{code}/result"))
+    assert ran[explanation_json.read.__code__]
+    assert [
+        function
+        for function in (decryption_queries.counted, count, explain)
+        if ran[unwrap(function).__code__]
+    ] == []
+
+
+@pytest.mark.parametrize("rule", ["greedy", "equalshares"])
+def test_result_page_with_200_projects_stays_within_query_budget(
+    story: VotingScenario, client: Client, tmp_path: Path, rule: str
+) -> None:
+    chance = Random(7)
+    names = [f"p{n}" for n in range(200)]
+    projects = "".join(f"{name};{chance.randint(10, 900)};Project {name}\n" for name in names)
+    ballots = [",".join(chance.sample(names, 8)) for _ in range(300)]
+    code = import_test_round(story, tmp_path, rule, projects, ballots, 20_000)
+    client.get(f"/rounds/{code}/result")
+    with record_statements() as asked:
+        page = text(client.get(f"/rounds/{code}/result"))
+    assert len(asked) <= 8
+    assert page.count('id="p-p') == 200
+
+
+def test_project_excluded_by_group_shows_that_reason_not_lack_of_money(story: VotingScenario, sees) -> None:
+    story.open_cycle(rule="mes")
+    a, b, c = (
+        proposal.code
+        for proposal in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    )
+    with begin_write() as now:
+        exclusive_group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
+    story.freeze()
+    voids.adopted(story, [[a, b]] * 12 + [[a, c]] * 8)
+    page = sees("resident02", f"/rounds/{story.round.code}/result/3")
+    assert ("一组最多选一个" in page, "逐轮比较有效票" in page, "资金不足" in page) == (True, True, False)
