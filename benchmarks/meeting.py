@@ -205,12 +205,16 @@ def _serve(folder: Path, url: str) -> None:
     from playwright.sync_api import sync_playwright
     from werkzeug.serving import make_server
 
-    from builders.council import Council
     from config import from_environment
     from micro_projects.app import create_app
     from micro_projects.demo.founding import again
     from micro_projects.kernel.clock import ManualClock
     from support.browser import ARGUMENTS, chromium
+
+    try:
+        from builders.council import Council
+    except ModuleNotFoundError:  # a checkout of 1.1.0 or earlier
+        from makers.council import Council
 
     environment = {
         "MICRO_PROJECTS_HOME": str(folder / "home"),

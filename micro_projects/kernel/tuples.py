@@ -30,9 +30,9 @@ def _shortened(whole: Any, last: str) -> type:
 
     def cut(cls: Any, values: Any) -> Any:
         """Create the shortened named tuple from all field values, storing the later ones outside the tuple."""
-        made = tuple.__new__(cls, values[:length])
-        made._later = values[length:]
-        return made
+        instance = tuple.__new__(cls, values[:length])
+        instance._later = values[length:]
+        return instance
 
     @wraps(whole.__new__)
     def new(cls: Any, *args: Any, **named: Any) -> Any:

@@ -35,7 +35,7 @@ class WouldPublish:
         if self.kind.startswith(DRAWN):
             return [self.kind, self.place, self.subject]
         moments = {zone.isoformat(timespec=spec) for zone in _zones(self.at) for spec in ("auto", "seconds")}
-        told: canonical.Value = _without(
+        content: canonical.Value = _without(
             {
                 "attachments": {
                     name: [media, hashlib.sha256(body).hexdigest()]
@@ -51,7 +51,7 @@ class WouldPublish:
             },
             moments,
         )
-        return told
+        return content
 
 
 def _zones(at: datetime) -> tuple[datetime, datetime]:
@@ -62,7 +62,7 @@ def _zones(at: datetime) -> tuple[datetime, datetime]:
 def _without(value: Any, moments: set[str]) -> Any:
     """Replace each of the timestamps `moments` in nested data with "now", so that the digest is stable."""
     if isinstance(value, dict):
-        return {str(name): _without(one, moments) for name, one in value.items()}
+        return {str(name): _without(item, moments) for name, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_without(one, moments) for one in value]
+        return [_without(item, moments) for item in value]
     return "now" if isinstance(value, str) and value in moments else value

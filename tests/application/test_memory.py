@@ -37,8 +37,8 @@ def test_startup_does_not_import_large_optional_libraries(tmp_path):
 CHECKING = """
 import sys
 sys.addaudithook(lambda event, told: event == "open" and str(told[0]).endswith(".po") and print(told[0]))
-from micro_projects.disclosure.browser_verification import printed
-printed.page_bytes()
+from micro_projects.disclosure.browser_verification import assets
+assets.page_bytes()
 """
 
 

@@ -16,18 +16,18 @@ from support.code import files, parsed
 OURS = ("micro_projects", "config", "wsgi")
 ALLOWED_PATCHES = {
     # these look at what every test does, and then call the real one
-    "support/scheduler_check.py": {"scheduler.awake", "scheduler.due_of"},
-    "support/audit_scope_check.py": {"journal._row"},
-    "support/disclosure_check.py": {"disclosing._write"},
-    "support/action_coverage.py": {"journal._row"},
+    "support/scheduler_check.py": {"scheduler.list_candidate_jobs", "scheduler.due_of"},
+    "support/audit_scope_check.py": {"audit_trail._build_entry_values"},
+    "support/disclosure_check.py": {"writer._write_entry"},
+    "support/action_coverage.py": {"audit_trail._build_entry_values"},
     # keeps test dates stable whichever years the holidays package knows
     "support/known_holidays.py": {"calendar_source.is_announced"},
     # voids the round between two steps of the real function's caller, then calls the real function
-    "faults/test_concurrent_imports.py": {"opening.records"},
+    "faults/test_concurrent_imports.py": {"decryption_actions.records"},
     # changes a setting of the running application
     "execution/bank/test_second_person.py": {"bank.app.extensions.settings"},
     # the library's own hasher at its lowest cost
-    "support/password_hashing.py": {"people._HASHER", "people._NOBODY"},
+    "support/password_hashing.py": {"people_actions._HASHER", "people_actions._DUMMY_HASH"},
     # the next test's database
     "support/application.py": {"db.engines[None]"},
     # this adds hook implementations and removes none
@@ -110,15 +110,15 @@ def test_suite_has_no_sleeps_outside_polling_loops() -> None:
 @pytest.mark.parametrize(
     ("line", "found"),
     [
-        ("monkeypatch.setattr(clockwork, 'tick', None)", True),
+        ("monkeypatch.setattr(scheduler, 'tick', None)", True),
         ("patch.setattr('micro_projects.server.scheduler.tick', other)", True),
         ("patch.setitem(answers, ('site', 'proposal'), other)", True),
-        ("setattr(clockwork, 'tick', other)", True),
-        ("clockwork.tick = other", True),
+        ("setattr(scheduler, 'tick', other)", True),
+        ("scheduler.tick = other", True),
         ("from unittest import mock", True),
-        ("monkeypatch.setattr(clockwork, 'PACE', 0)", False),
+        ("monkeypatch.setattr(scheduler, 'PACE', 0)", False),
         ("monkeypatch.setattr(os, 'fork', other)", False),
     ],
 )
 def test_patch_detector_recognises_each_patching_style(line: str, found: bool) -> None:
-    assert any(find_patches(ast.parse(f"import os\nfrom micro_projects import clockwork\n{line}"))) == found
+    assert any(find_patches(ast.parse(f"import os\nfrom micro_projects import scheduler\n{line}"))) == found

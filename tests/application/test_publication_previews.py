@@ -23,14 +23,14 @@ BUTTON = "one fixed sentence, which the button says"
 LIVE = ("deliberation.council.live.views", "deliberation.council.motions.vote_views")
 """In a running session: what is published was said aloud in the room, and the next word waits for the press."""
 UNSHOWN = {
-    "deliberation.council.paper.views.enter_record": "a dry run: the second attendee previews and publishes",
+    "deliberation.council.paper_records.views.enter_record": "a dry run: the second attendee previews and publishes",
     "execution.procurement.views.open_quotations": SEALED,
-    "disclosure.notices.lot_views.enter_number": SEALED,
+    "disclosure.notices.draw_views.enter_number": SEALED,
     "deliberation.council.minutes.views.enter_number": SEALED,
     "deliberation.council.minutes.views.name_lot": SEALED,
     "supervision.oversight.supervisors.supervision_views.lot": SEALED,
-    "disclosure.objections.views._answer": SEALED,
-    "disclosure.objections.views._do": SAID,
+    "disclosure.objections.views._handle_decision_form": SEALED,
+    "disclosure.objections.views._apply_step": SAID,
     "disclosure.objections.views.vote": SEALED,
     "disclosure.objections.list_views.acknowledge_together": SAID,
     "supervision.audits.audit_views.draw": "whoever saw what would be drawn could stop",
@@ -38,7 +38,7 @@ UNSHOWN = {
     "disclosure.objections.views.object_post": SAID,
     "disclosure.objections.views.enter_post": SAID,
     "disclosure.objections.views.identity": "nothing is published",
-    "deliberation.forums.running_views.prepare_draw": "codes are random: another draw would be shown than is made",
+    "deliberation.forums.staff_views.prepare_draw": "codes are random: another draw would be shown than is made",
     "deliberation.forums.views.reply": "a resident's own answer: what is published is which code the lot names next",
     "neighbourhood.service_requests.reply_views.reply": SAID,
     "neighbourhood.views._send": SAID,
@@ -46,17 +46,17 @@ UNSHOWN = {
     "disclosure.redactions.views.confirm_redaction": LISTED,
     "disclosure.redactions.views.decide_redaction": LISTED,
     "disclosure.redactions.views.appeal_redaction": SAID,
-    "founding.views.found": LISTED,
-    "founding.wizard.views.submit_wizard": LISTED,
+    "onboarding.views.found": LISTED,
+    "onboarding.wizard.views.submit_wizard": LISTED,
     "execution.imported.upload_views.import_ledger": LISTED,
-    "founding.views.add": LISTED,
-    "counter.sheet_views.sheet_post": LATER,
-    "counter.views.second": LATER,
+    "onboarding.views.add": LISTED,
+    "assisted_service.signature_sheet_views.sheet_post": LATER,
+    "assisted_service.views.second": LATER,
     "proposals.author_views.submit": LATER,
     "proposals.author_views.edit_post": LATER,
     "proposals.author_views.second": LATER,
     "proposals.author_views.second_for_post": LATER,
-    "voting.codes.letter_views._printed": BUTTON,
+    "voting.codes.letter_views._issue_and_print": BUTTON,
 }
 
 
@@ -121,7 +121,7 @@ def views_within(transaction: str) -> set[str]:
     """Functions of views that open this transaction around something that publishes."""
     found = set()
     for name, tree in modules().items():
-        if not name.endswith(("views", "answering")):
+        if not name.endswith(("views", "form_handling", "phone.submissions")):
             continue
         known = imported(tree)
         for node in tree.body:

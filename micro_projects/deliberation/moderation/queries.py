@@ -48,7 +48,7 @@ def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidd
 
 def _match_contributions(
     table: type[ModerationReview] | type[Contribution], ids_by_kind: Mapping[str, Sequence[int]]
-):  # type: ignore[no-untyped-def]
+) -> ColumnElement[bool]:
     """Return the SQL condition matching the contributions in `ids_by_kind`, which maps each kind to its ids."""
     return or_(*(and_(table.kind == kind, table.said_id.in_(ids)) for kind, ids in ids_by_kind.items()))
 

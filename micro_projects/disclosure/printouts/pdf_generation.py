@@ -89,8 +89,8 @@ def typeset_notice(posted: page_queries.NoticePage, head: SignedHead, form: str)
     """Typeset a notice's PDF in the format `form`, fitted to one page unless it is large print."""
     base_url: str = current_app.extensions["settings"].base_url
     data = printout_data.notice(posted, head, form, base_url)
-    made = typeset if form == "large" else typeset_on_one_page
-    pdf = made("notice", data, dated=posted.notice.posted_at)
+    render = typeset if form == "large" else typeset_on_one_page
+    pdf = render("notice", data, dated=posted.notice.posted_at)
     rewrite: Callable[[bytes], bytes] | None = current_app.config.get(
         "REWRITE_NOTICE_PDF"
     )  # scripts/snapshot.py

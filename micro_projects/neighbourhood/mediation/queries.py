@@ -265,7 +265,9 @@ def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
 
 def counsel_for(asker: int, place: Place, now: datetime) -> bool:
     """Return whether the community currently has a legal counsel other than `asker`."""
-    return any(one.person_id != asker for one in people_queries.holders(place.path, now, tuple(COUNSEL)))
+    return any(
+        holder.person_id != asker for holder in people_queries.holders(place.path, now, tuple(COUNSEL))
+    )
 
 
 def kept_too_long(now: Moment) -> ColumnElement[bool]:

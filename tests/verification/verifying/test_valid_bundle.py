@@ -93,7 +93,7 @@ def test_report_contains_no_terminal_escape_sequences(tmp_path: Path) -> None:
 def test_every_verifier_message_is_used_and_in_both_languages() -> None:
     used: set[str] = set()
     for path in SOURCES.rglob("*.py"):
-        if path.name.endswith("words.py"):
+        if path.name.endswith("messages.py"):
             continue
         used |= {
             node.value

@@ -14,10 +14,10 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.deliberation.council.live import change_signal, queries
 from micro_projects.deliberation.council.live import state as live_state
 from micro_projects.deliberation.council.live.models import SessionLive
-from micro_projects.deliberation.council.sessions import state as halls
+from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.sessions.state import SessionState
-from micro_projects.deliberation.council.speeches import queries as speeche_queries
+from micro_projects.deliberation.council.speeches import queries as speech_queries
 from micro_projects.deliberation.council.speeches.floor import lapse
 from micro_projects.deliberation.council.speeches.queries import Floor
 from micro_projects.extensions import db
@@ -70,23 +70,23 @@ def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
     state.
     """
     db.session.flush()
-    session_state = halls.load_session_state(session)
-    _record_quorum_change(by, session_state, now)
-    floor = speeche_queries.floor(session)
-    if lapse(by, session_state, floor, now):
-        floor = speeche_queries.floor(session)
-    _store_live_state(session_state, floor, now)
+    current = session_state.load_session_state(session)
+    _record_quorum_change(by, current, now)
+    floor = speech_queries.floor(session)
+    if lapse(by, current, floor, now):
+        floor = speech_queries.floor(session)
+    _store_live_state(current, floor, now)
 
 
 def publish(session: CouncilSession, now: datetime) -> None:
     """Rebuild and store a session's live state, incrementing its version."""
     db.session.flush()
-    _store_live_state(halls.load_session_state(session), speeche_queries.floor(session), now)
+    _store_live_state(session_state.load_session_state(session), speech_queries.floor(session), now)
 
 
 def publish_called(session: CouncilSession, items: list[AgendaItem], now: datetime) -> None:
     """Store the initial live state of a session that was just convened with the agenda `items`."""
-    _store_live_state(halls.build_initial_state(session, items), Floor([], {}), now)
+    _store_live_state(session_state.build_initial_state(session, items), Floor([], {}), now)
 
 
 def write_missing(now: datetime) -> None:
@@ -97,12 +97,12 @@ def write_missing(now: datetime) -> None:
 
 def state(session: CouncilSession) -> dict[str, Any]:
     """Compute a session's public state from its rows. After any command it must equal the stored live state."""
-    return live_state.state(halls.load_session_state(session), speeche_queries.floor(session))
+    return live_state.state(session_state.load_session_state(session), speech_queries.floor(session))
 
 
-def _record_quorum_change(by: Actor, session_state: SessionState, now: datetime) -> None:
+def _record_quorum_change(by: Actor, current: SessionState, now: datetime) -> None:
     """Record when an open session loses or regains its quorum. The scheduler adjourns it if the loss lasts."""
-    session, count = session_state.session, session_state.count()
+    session, count = current.session, current.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
         return
     session.quorum_lost_at = None if count.met else now
@@ -110,10 +110,10 @@ def _record_quorum_change(by: Actor, session_state: SessionState, now: datetime)
     audit_trail.write_audit_entry(by, act, session.ref, now, **count._asdict())
 
 
-def _store_live_state(session_state: SessionState, floor: Floor, now: datetime) -> None:
+def _store_live_state(current: SessionState, floor: Floor, now: datetime) -> None:
     """Store the session's live state under a new version and signal the change after the commit."""
-    session = session_state.session
-    state_json = canonical.dump(live_state.state(session_state, floor)).decode()
+    session = current.session
+    state_json = canonical.dump(live_state.state(current, floor)).decode()
     row = db.session.get(SessionLive, session.id)
     if row is None:
         db.session.add(SessionLive(session_id=session.id, version=1, state=state_json, at=now))

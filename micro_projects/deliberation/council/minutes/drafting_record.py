@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession, QuorumCheck
 from micro_projects.deliberation.council.sessions.state import SessionState
-from micro_projects.deliberation.council.speeches import queries as speeche_queries
+from micro_projects.deliberation.council.speeches import queries as speech_queries
 from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.extensions import db
 
@@ -65,7 +65,7 @@ def read(session: CouncilSession, hall: session_state.SessionState | None = None
         place=db.session.get_one(Place, session.place_id).name,
         chair=queries.name(session.chair_id),
         checks=queries.checks(session.id),
-        speeches=speeche_queries.speeches(session.id),
+        speeches=speech_queries.speeches(session.id),
         challenges=recusal_queries.challenges_in(session.id),
         quorum=_load_quorum_changes(session),
         noted=_load_recusals_entered_by_others(session),

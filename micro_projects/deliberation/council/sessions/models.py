@@ -26,7 +26,7 @@ from micro_projects.deliberation.council.secret_votes.models import (
     SecretVote,
 )
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.speeches import models as speeche_models
+from micro_projects.deliberation.council.speeches import models as speech_models
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -49,7 +49,7 @@ __all__ = [
     "minutes_models",
     "observer_models",
     "petition_models",
-    "speeche_models",
+    "speech_models",
 ]
 
 

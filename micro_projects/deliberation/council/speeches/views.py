@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.live.views import (
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.forms import OutOfTurn, Ruling, SpeechSummaryForm
 from micro_projects.deliberation.council.speeches import actions, rules
-from micro_projects.deliberation.council.speeches import queries as speeche_queries
+from micro_projects.deliberation.council.speeches import queries as speech_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.form_handling import handle_form
@@ -44,7 +44,7 @@ def ask_to_speak(code: str) -> Any:
 def give_word(code: str, number: int) -> Any:
     """Give the floor to a waiting member, with a reason if they are not next in order."""
     session, form = queries.session(code), OutOfTurn()
-    speech = speeche_queries.speech(session.id, number)
+    speech = speech_queries.speech(session.id, number)
     return _handle_chair_form(
         code, form, lambda at: actions.give(get_actor(), session, speech, form.reason.data or "", at)
     )
@@ -55,7 +55,7 @@ def give_word(code: str, number: int) -> Any:
 def end_speech(code: str, number: int) -> Any:
     """End a speech in progress."""
     session = queries.session(code)
-    speech = speeche_queries.speech(session.id, number)
+    speech = speech_queries.speech(session.id, number)
     with begin_write() as at:
         actions.end(get_actor(), session, speech, at)
     return redirect_to_session(code, _is_own_speech(speech.person_id))
@@ -66,7 +66,7 @@ def end_speech(code: str, number: int) -> Any:
 def write_down(code: str, number: int) -> Any:
     """Save the chair's summary of a speech for the minutes."""
     session, form = queries.session(code), SpeechSummaryForm()
-    speech = speeche_queries.speech(session.id, number)
+    speech = speech_queries.speech(session.id, number)
     return _handle_chair_form(
         code,
         form,
@@ -79,7 +79,7 @@ def write_down(code: str, number: int) -> Any:
 def rule_on_point(code: str, number: int) -> Any:
     """Submit the chair's ruling on a point of order."""
     session, form = queries.session(code), Ruling()
-    speech = speeche_queries.speech(session.id, number)
+    speech = speech_queries.speech(session.id, number)
     ruling_and_reason = (request.form.get("ruling", ""), form.reason.data or "")
     return _handle_chair_form(
         code, form, lambda at: actions.rule_on(get_actor(), session, speech, *ruling_and_reason, at)
@@ -91,7 +91,7 @@ def rule_on_point(code: str, number: int) -> Any:
 def withdraw_speech(code: str, number: int) -> Any:
     """Withdraw a pending request to speak."""
     session = queries.session(code)
-    speech = speeche_queries.speech(session.id, number)
+    speech = speech_queries.speech(session.id, number)
     with begin_write() as at:
         actions.withdraw(get_actor(), session, speech, at)
     return redirect_to_session(code, _is_own_speech(speech.person_id))

@@ -13,13 +13,12 @@ from micro_projects.disclosure.extensions.rules import no_sooner
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.calendars import (
     NoZone,
-    Stated,
     calendar_of,
     parse_stated_period,
     recompute_extension,
     recompute_period,
 )
-from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
+from micro_projects.verification.verifying.case import Entry, LogPosition, Stated, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import (
     Checked,

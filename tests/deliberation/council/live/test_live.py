@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.deliberation.council.sessions.models import Attendance
-from micro_projects.deliberation.council.speeches import actions as speeche_actions
+from micro_projects.deliberation.council.speeches import actions as speech_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
@@ -366,9 +366,9 @@ def test_doctor_detects_live_state_mismatch(council: Council, waiting: FakeAgend
     council.open_item()
     council.clock.forward(timedelta(minutes=1))
     with begin_write() as now:
-        speech = speeche_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
+        speech = speech_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
     with begin_write() as now:
-        speeche_actions.give(council.moderator, council.session, speech, "", now)
+        speech_actions.give(council.moderator, council.session, speech, "", now)
     assert [*live_integrity.check_live_state(), *live_integrity.check_speeches()] == []
     with begin_write():
         db.session.execute(text("UPDATE session_live SET version = version + 1, state = '{}'"))

@@ -22,9 +22,9 @@ from micro_projects.deliberation.council.observers import actions as observer_ac
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import rules as recusal_rules
 from micro_projects.deliberation.council.sessions import actions, queries, rules, stored_messages
-from micro_projects.deliberation.council.speeches import actions as speeche_actions
-from micro_projects.deliberation.council.speeches import queries as speeche_queries
-from micro_projects.deliberation.council.speeches import rules as speeche_rules
+from micro_projects.deliberation.council.speeches import actions as speech_actions
+from micro_projects.deliberation.council.speeches import queries as speech_queries
+from micro_projects.deliberation.council.speeches import rules as speech_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
@@ -42,32 +42,32 @@ def raise_point_of_order(council: Council, n: int, ruling: str, reason: str) -> 
     """A member interrupts with a point of order; the chair rules on it a minute later."""
     with begin_write() as now:
         who = council.member(n)
-        asked = speeche_actions.ask(who, council.session, who.id, "point_of_order", now)
-        speeche_actions.give(council.moderator, council.session, asked, "", now)
+        asked = speech_actions.ask(who, council.session, who.id, "point_of_order", now)
+        speech_actions.give(council.moderator, council.session, asked, "", now)
     later(council)
     with begin_write() as now:
-        speech = speeche_queries.speech(council.session.id, asked.number)
+        speech = speech_queries.speech(council.session.id, asked.number)
         if ruling:
-            speeche_actions.rule_on(council.moderator, council.session, speech, ruling, reason, now)
+            speech_actions.rule_on(council.moderator, council.session, speech, ruling, reason, now)
         else:
-            speeche_actions.end(council.member(n), council.session, speech, now)
+            speech_actions.end(council.member(n), council.session, speech, now)
 
 
 def speak(council: Council, n: int, kind: str = "speech", reason: str = "") -> None:
     """A member asks; the chair gives the floor, and it ends a minute later."""
     with begin_write() as now:
-        asked = speeche_actions.ask(council.member(n), council.session, council.member(n).id, kind, now)
+        asked = speech_actions.ask(council.member(n), council.session, council.member(n).id, kind, now)
     give(council, asked.number, reason)
 
 
 def give(council: Council, number: int, reason: str = "") -> None:
     with begin_write() as now:
-        speech = speeche_queries.speech(council.session.id, number)
-        speeche_actions.give(council.moderator, council.session, speech, reason, now)
+        speech = speech_queries.speech(council.session.id, number)
+        speech_actions.give(council.moderator, council.session, speech, reason, now)
     later(council)
     with begin_write() as now:
-        speech = speeche_queries.speech(council.session.id, number)
-        speeche_actions.end(council.moderator, council.session, speech, now)
+        speech = speech_queries.speech(council.session.id, number)
+        speech_actions.end(council.moderator, council.session, speech, now)
 
 
 def hold_full_session(council: Council, waiting: FakeAgendaSource) -> str:
@@ -102,7 +102,7 @@ def run_proposal_item(council: Council) -> None:
     speak(council, 7)
     for n in (8, 9):
         with begin_write() as now:
-            speeche_actions.ask(council.member(n), council.session, council.member(n).id, "speech", now)
+            speech_actions.ask(council.member(n), council.session, council.member(n).id, "speech", now)
     give(council, 4, "要先走。")
     give(council, 3)
     raise_point_of_order(council, 10, "sustained", "第六条规定先议程序动议。")
@@ -222,7 +222,7 @@ def test_minutes_say_who_wrote_down_a_recusal(council: Council) -> None:
 
 def test_every_event_kind_has_minutes_sentence() -> None:
     assert set(sentence_templates.FOUND) == set(recusal_rules.GROUNDS.values())
-    assert set(sentence_templates.RULED) == {*speeche_rules.RULINGS, ""}
+    assert set(sentence_templates.RULED) == {*speech_rules.RULINGS, ""}
     assert set(sentence_templates.CALLED) == set(vote_rules.FORMS)
     assert set(sentence_templates.MOVED) | {"recuse"} == set(rules.MOTION_KINDS)
     assert set(sentence_templates.CAME) == set(sentence_templates.LATE) == set(rules.CHANNELS)

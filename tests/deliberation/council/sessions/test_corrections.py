@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.sessions import actions
-from micro_projects.deliberation.council.speeches import actions as speeche_actions
+from micro_projects.deliberation.council.speeches import actions as speech_actions
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -98,9 +98,9 @@ def test_minutes_list_absentees_and_speeches_and_accept_any_members_correction(
         actions.open_session(council.moderator, council.session, now)
     council.open_item()
     with begin_write() as now:
-        speech = speeche_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
-        speeche_actions.give(council.moderator, council.session, speech, "", now)
-        speeche_actions.end(council.member(1), council.session, speech, now)
+        speech = speech_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
+        speech_actions.give(council.moderator, council.session, speech, "", now)
+        speech_actions.end(council.member(1), council.session, speech, now)
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
     assert "发言要点" in chair.get(f"{at}/chair").text
     assert chair.post(f"{at}/speeches/1/said", data={"said": "清理要有人签字。"}).status_code == 303

@@ -10,8 +10,8 @@ from sqlalchemy import select, text, update
 
 from builders.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.sessions import actions
-from micro_projects.deliberation.council.speeches import actions as speeche_actions
-from micro_projects.deliberation.council.speeches import queries as speeche_queries
+from micro_projects.deliberation.council.speeches import actions as speech_actions
+from micro_projects.deliberation.council.speeches import queries as speech_queries
 from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -41,30 +41,30 @@ def open_item(council: Council, waiting: FakeAgendaSource) -> Council:
 def ask(council: Council, n: int, kind: str = "speech", by: Actor | None = None) -> int:
     with begin_write() as now:
         who = council.member(n)
-        number = speeche_actions.ask(by or who, council.session, who.id, kind, now).number
+        number = speech_actions.ask(by or who, council.session, who.id, kind, now).number
     council.clock.forward(timedelta(seconds=1))
     return number
 
 
 def press(council: Council, what: Any, number: int, *more: Any, by: Actor | None = None) -> None:
     with begin_write() as now:
-        speech = speeche_queries.speech(council.session.id, number)
+        speech = speech_queries.speech(council.session.id, number)
         what(by or council.moderator, council.session, speech, *more, now)
     assert_live_state_matches_records(council.session)
 
 
 def give(council: Council, number: int, reason: str = "") -> None:
-    press(council, speeche_actions.give, number, reason)
+    press(council, speech_actions.give, number, reason)
 
 
 def speak(council: Council, number: int, seconds: int) -> None:
     give(council, number)
     council.clock.forward(timedelta(seconds=seconds))
-    press(council, speeche_actions.end, number)
+    press(council, speech_actions.end, number)
 
 
 def queue(council: Council) -> list[int]:
-    return [s.number for s in speeche_queries.floor(council.session).waiting]
+    return [s.number for s in speech_queries.floor(council.session).waiting]
 
 
 def refused(code: str, what: Any, *args: Any, **more: Any) -> None:
@@ -84,7 +84,7 @@ def test_member_who_spoke_least_goes_first(open_item: Council) -> None:
     assert queue(council)[0] == order
     give(council, order)
     council.clock.forward(timedelta(seconds=500))
-    press(council, speeche_actions.rule_on, order, "sustained", "先议程序")
+    press(council, speech_actions.rule_on, order, "sustained", "先议程序")
     assert ask(council, 5) == queue(council)[2], "a point of order is not counted as speaking"
 
 
@@ -95,15 +95,15 @@ def test_giving_floor_out_of_turn_needs_public_reason(open_item: Council) -> Non
     refused("out_of_order", give, council, later)
     give(council, later, "她要赶去接孩子")
     assert "她要赶去接孩子" in council.app.test_client().get(f"/sessions/{council.code}/live").text
-    press(council, speeche_actions.end, later)
-    speech = speeche_queries.speech(council.session.id, later)
+    press(council, speech_actions.end, later)
+    speech = speech_queries.speech(council.session.id, later)
     assert speech.out_of_order_reason == "她要赶去接孩子"
 
 
 def test_out_of_turn_reason_is_dropped_for_speaker_in_turn(open_item: Council) -> None:
     number = ask(open_item, 1)
     give(open_item, number, "没有理由")
-    assert speeche_queries.speech(open_item.session.id, number).out_of_order_reason == ""
+    assert speech_queries.speech(open_item.session.id, number).out_of_order_reason == ""
 
 
 def test_invalid_speaking_requests_are_refused(open_item: Council) -> None:
@@ -115,16 +115,16 @@ def test_invalid_speaking_requests_are_refused(open_item: Council) -> None:
     refused("not_your_speech", ask, council, 1, by=council.member(2))
     number = ask(council, 1, by=council.moderator)
     refused("already_asked", ask, council, 1)
-    refused("not_your_speech", press, council, speeche_actions.withdraw, number, by=council.member(2))
-    refused("speech_over", press, council, speeche_actions.end, number)
+    refused("not_your_speech", press, council, speech_actions.withdraw, number, by=council.member(2))
+    refused("speech_over", press, council, speech_actions.end, number)
     give(council, number)
     refused("speech_over", give, council, number)
     other = ask(council, 2)
     refused("somebody_speaks", give, council, other)
-    refused("speech_over", press, council, speeche_actions.withdraw, number, by=council.member(1))
-    press(council, speeche_actions.end, number, by=council.member(1))
-    refused("speech_over", press, council, speeche_actions.end, number)
-    press(council, speeche_actions.withdraw, other, by=council.member(2))
+    refused("speech_over", press, council, speech_actions.withdraw, number, by=council.member(1))
+    press(council, speech_actions.end, number, by=council.member(1))
+    refused("speech_over", press, council, speech_actions.end, number)
+    press(council, speech_actions.withdraw, other, by=council.member(2))
     refused("speech_over", give, council, other)
     council.put_off(1)
     refused("no_item_to_speak_on", ask, council, 1)
@@ -138,7 +138,7 @@ def test_a_vote_ends_the_speech_and_only_points_of_order_are_heard(open_item: Co
     council.second(1)
     council.clock.forward(timedelta(seconds=40))
     council.call(1)
-    ended = speeche_queries.speech(council.session.id, speaking)
+    ended = speech_queries.speech(council.session.id, speaking)
     assert ended.seconds is not None
     assert ended.seconds >= 40
     refused("no_speech_while_voting", ask, council, 4)
@@ -154,8 +154,8 @@ def test_speeches_and_requests_end_with_item(open_item: Council) -> None:
     give(council, speaking)
     council.put_off(1)
     assert_live_state_matches_records(council.session)
-    assert speeche_queries.speech(council.session.id, speaking).ended_at == council.now
-    assert speeche_queries.speech(council.session.id, waits).withdrawn_at == council.now
+    assert speech_queries.speech(council.session.id, speaking).ended_at == council.now
+    assert speech_queries.speech(council.session.id, waits).withdrawn_at == council.now
     assert queue(council) == []
 
 
@@ -167,35 +167,35 @@ def test_a_point_of_order_interrupts_and_the_speech_goes_on(open_item: Council) 
     order, more = ask(council, 4, "point_of_order"), ask(council, 5, "point_of_order")
     refused("somebody_speaks", give, council, next_)
     give(council, order)
-    floor = speeche_queries.floor(council.session)
+    floor = speech_queries.floor(council.session)
     assert floor.now is not None
     assert floor.paused is not None
     assert (floor.now.number, floor.paused.number) == (order, speaking)
     refused("somebody_speaks", give, council, more)
     council.clock.forward(timedelta(seconds=100))
-    refused("point_needs_ruling", press, council, speeche_actions.end, order)
-    refused("ruling_missing", press, council, speeche_actions.rule_on, order, "", "先议修正案")
-    refused("ruling_needs_reason", press, council, speeche_actions.rule_on, order, "sustained", "")
+    refused("point_needs_ruling", press, council, speech_actions.end, order)
+    refused("ruling_missing", press, council, speech_actions.rule_on, order, "", "先议修正案")
+    refused("ruling_needs_reason", press, council, speech_actions.rule_on, order, "sustained", "")
     refused(
         "not_allowed",
         press,
         council,
-        speeche_actions.rule_on,
+        speech_actions.rule_on,
         order,
         "sustained",
         "对",
         by=council.member(4),
     )
-    press(council, speeche_actions.rule_on, order, "not_sustained", "修正案已经议过")
-    floor = speeche_queries.floor(council.session)
+    press(council, speech_actions.rule_on, order, "not_sustained", "修正案已经议过")
+    floor = speech_queries.floor(council.session)
     assert floor.now is not None
     assert (floor.now.number, floor.paused) == (speaking, None)
     give(council, more)
     council.clock.forward(timedelta(seconds=20))
-    press(council, speeche_actions.end, more, by=council.member(5))
+    press(council, speech_actions.end, more, by=council.member(5))
     council.clock.forward(timedelta(seconds=11))
-    press(council, speeche_actions.end, speaking)
-    spoken = {s.number: s for s in speeche_queries.speeches(council.session.id)}
+    press(council, speech_actions.end, speaking)
+    spoken = {s.number: s for s in speech_queries.speeches(council.session.id)}
     assert spoken[speaking].seconds in (52, 53), (
         "asking takes two seconds; the points of order are not theirs"
     )
@@ -212,12 +212,12 @@ def test_an_interrupted_speaker_who_leaves_has_spoken_until_the_interruption(ope
     give(council, order)
     council.clock.forward(timedelta(seconds=60))
     council.go(1)
-    assert speeche_queries.speech(council.session.id, speaking).seconds == 31
-    floor = speeche_queries.floor(council.session)
+    assert speech_queries.speech(council.session.id, speaking).seconds == 31
+    floor = speech_queries.floor(council.session)
     assert floor.now is not None
     assert floor.now.number == order
     council.go(4)
-    assert speeche_queries.floor(council.session).given == []
+    assert speech_queries.floor(council.session).given == []
 
 
 def test_departed_or_recused_member_leaves_queue(open_item: Council) -> None:
@@ -227,10 +227,10 @@ def test_departed_or_recused_member_leaves_queue(open_item: Council) -> None:
     council.recuse(2)
     council.go(4)
     council.go(1)
-    assert speeche_queries.floor(council.session).now is None
+    assert speech_queries.floor(council.session).now is None
     assert queue(council) == []
     for number in (aside, left):
-        assert speeche_queries.speech(council.session.id, number).given_at is None
+        assert speech_queries.speech(council.session.id, number).given_at is None
 
 
 def test_speaking_order_counts_other_sessions_of_cycle(open_item: Council) -> None:
@@ -242,7 +242,7 @@ def test_speaking_order_counts_other_sessions_of_cycle(open_item: Council) -> No
     council.open_item(1)
     talker, quiet = ask(council, 1), ask(council, 2)
     assert queue(council) == [quiet, talker]
-    assert speeche_queries.spoken_before(council.session) == {council.member(1).id: 90}
+    assert speech_queries.spoken_before(council.session) == {council.member(1).id: 90}
 
 
 @pytest.mark.each_database
