@@ -83,8 +83,8 @@ def _render_plan_page(form: PlanCycle, community: Place, extra: Sequence[str] = 
         form=form,
         batch_of=_get_batch_year(),
         place=community,
-        before=before,
-        folds=plan_form_help.build_field_groups(form, before),
+        previous_cycle=before,
+        groups=plan_form_help.build_field_groups(form, before),
         extra=extra,
     )
 
@@ -120,7 +120,7 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
         form=form,
         batch_of=_get_batch_year(),
         place=community,
-        before=before,
+        previous_cycle=before,
         changed=display.changed(ruleset, before.pack if before else None),
         parts=display.parts(ruleset, before=before.pack if before else None),
     )
@@ -139,7 +139,7 @@ def opening(place: str, year: Slug) -> Any:
         place=community,
         cycle=cycle,
         phases=queries.phases(cycle.id),
-        before=before,
+        previous_cycle=before,
         parts=display.parts(cycle.pack, before=before.pack if before else None),
     )
 

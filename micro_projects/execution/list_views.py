@@ -53,9 +53,9 @@ def render_projects(community: Place, cycle: Cycle | None) -> str:
         place=community,
         cycle=cycle,
         rows=page.rows,
-        wanted=filters,
+        selection=filters,
         map=build_map_display(markers, location_queries.by_codes([row.code for row in page.rows])),
-        parts=[
+        stage_filters=[
             (label, build_list_url(part=key), key == filters.stage) for key, label in list_options(STAGES)
         ],
         kind_options=list_options({"": N_("各类"), **KINDS}),

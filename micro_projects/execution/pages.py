@@ -73,7 +73,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         else None
     )
     return {
-        "whole": page,
+        "project_page": page,
         "project": project,
         "state": _(STATES[project.state]),
         "tone": TONES[project.state],

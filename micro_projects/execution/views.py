@@ -33,7 +33,7 @@ def postings(code: str) -> Any:
     page = page_queries.load_project_page(code)
     return render_template(
         "execution/postings.html",
-        whole=page,
+        project_page=page,
         project=page.project,
         lines=funds_queries.all_of(page.project.id),
         accounts=funds_rules.ACCOUNTS,

@@ -68,11 +68,11 @@ def _render_import_page(
     return render_template(
         "onboarding/holidays.html",
         form=notice or Holidays(None, year=year),
-        table=table or CalendarFile(None),
+        upload_form=table or CalendarFile(None),
         faults=faults[:MOST_FAULTS],
         count=len(faults),
         extra=list(extra),
-        asked=questions,
+        column_questions=questions,
         token=token,
     )
 
@@ -166,12 +166,12 @@ def _preview_or_import(
         return render_template(
             "onboarding/calendar_check.html",
             changes=changes,
-            left=unlisted_days,
-            would=preview_page.build_previews(unconfirmed.would),
+            unlisted_days=unlisted_days,
+            log_entries=preview_page.build_previews(unconfirmed.would),
             changed=unconfirmed.changed,
             fields=fields,
             token=dict(fields).get("token", ""),
-            seen=(SEEN, unconfirmed.digest),
-            brought=preview,
+            digest_field=(SEEN, unconfirmed.digest),
+            file_preview=preview,
         )
     return redirect(url_for("front.desk"), 303)

@@ -87,7 +87,7 @@ def show_overview(place: str, year: int) -> str:
         overview=overview,
         communities=communities,
         sort=sort,
-        chosen=filters,
+        active_filters=filters,
         projects=_paginate(projects, "projects", scope, filters),
         late=_paginate(report.late, "late", scope, {}),
         stages=rules.STAGES,

@@ -64,21 +64,21 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
     next_url = url_for("projects.acceptance", code=code, after=page.next_key) if page.next_key else ""
     return render_template(
         "execution/acceptance/acceptance.html",
-        whole=project_page,
+        project_page=project_page,
         project=project,
         rounds=rounds,
         impressions=page.rows,
         next_url=next_url,
         form=form,
         extra=extra,
-        hearing=project.state in rules.HEARD,
-        worker=by is not None and is_worker(by, project.path),
+        takes_impressions=project.state in rules.HEARD,
+        is_worker=by is not None and is_worker(by, project.path),
         is_provider=parties.acts_for(by, project, project_page.contractor),
-        viewer=by.person_id if by else None,
+        viewer_id=by.person_id if by else None,
         may=lambda name: may(by, name, project.place_id, project.path),
         states=rules.ITEM_STATES,
         tones=rules.ITEM_TONES,
-        turns=rules.TURNS,
+        history_labels=rules.TURNS,
     )
 
 
@@ -163,7 +163,7 @@ def cosign(code: str) -> Any:
         acceptance=newest,
         items=items,
         open_to_fault=rules.TICKS if newest.cosigned_at is None else (),
-        words=rules.ITEM_STATES,
+        item_states=rules.ITEM_STATES,
         tones=rules.ITEM_TONES,
     )
 
@@ -224,8 +224,8 @@ def look_again(code: str, number: int) -> Any:
         label=_("提交结论"),
         files=True,
         item=item,
-        turns=history,
-        words=rules.TURNS,
+        history=history,
+        history_labels=rules.TURNS,
     )
 
 
@@ -254,8 +254,8 @@ def mend_item(code: str, number: int) -> Any:
         label=_("已改好，请复验"),
         files=True,
         item=item,
-        turns=acceptance_queries.history(item.id),
-        words=rules.TURNS,
+        history=acceptance_queries.history(item.id),
+        history_labels=rules.TURNS,
     )
 
 

@@ -33,7 +33,7 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
             "execution/bank/_payment.html",
             project=project,
             payment=payment,
-            way=status,
+            transfer=status,
             cause=reversal.cause if reversal else None,
             ordered_anew=awaits_reversal and bool(double_payment_queries.not_to_reverse(project.path, codes)),
             may_confirm=actor is not None and actor.person_id == status.firm_person,
@@ -50,7 +50,7 @@ def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
                 "execution/bank/_refunds.html",
                 project=project,
                 number=number,
-                ways=[status for status in statuses if status.pledge == number],
+                refunds=[status for status in statuses if status.pledge == number],
                 may_enter=may(actor, "bank.enter_refund_account", project.place_id, project.path),
                 may_check=may(actor, "bank.check_account", project.place_id, project.path),
             )

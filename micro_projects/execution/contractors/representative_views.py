@@ -37,22 +37,22 @@ def speaker(credit_code: str) -> Any:
         has_conflict = tied or (change is not None and by.id == change.new_id)
         return render_template(
             "execution/representative.html",
-            firm=contractor,
+            contractor=contractor,
             form=form,
             change=change,
             names=people_queries.names(
                 [contractor.person_id, *([change.new_id, change.proposed_by] if change else [])]
             ),
-            proposes="officer" in by.roles and not elsewhere and not has_conflict,
-            aside=translate_refusal(representative_actions.NOT_APART, {}) if has_conflict else (),
+            may_propose="officer" in by.roles and not elsewhere and not has_conflict,
+            recusal_notice=translate_refusal(representative_actions.NOT_APART, {}) if has_conflict else (),
             elsewhere=elsewhere,
             activation=read_secret(request.path, now()),
             has_no_account=lambda: find_inviting_area(contractor) is not None,
-            confirms=change
+            may_confirm=change
             and not has_conflict
             and by.id != change.proposed_by
             and may(by, "project.confirm_speaker", change.place_id, change.path),
-            declines=change
+            may_decline=change
             and (not tied or by.id == change.proposed_by)
             and may(by, "project.decline_speaker", change.place_id, change.path),
             extra=format_refusal_lines(refused),

@@ -30,7 +30,7 @@ def register_contractor() -> Any:
         form,
         lambda at: actions.register_contractor(get_actor(), form.said(), at),
         lambda refused: render_template(
-            "execution/register.html", form=form, firm=company, extra=format_refusal_lines(refused)
+            "execution/register.html", form=form, contractor=company, extra=format_refusal_lines(refused)
         ),
         lambda _: url_for("projects.contractor", credit_code=form.said().credit_code),
     )
@@ -47,14 +47,14 @@ def contractors() -> Any:
     search_param = search or None
     return render_template(
         "execution/contractors.html",
-        words=search,
+        query=search,
         rows=page.rows,
         records=performance_records.records([company.id for company, _until in page.rows]),
         next_url=url_for("projects.contractors", after=page.next_key, q=search_param)
         if page.next_key
         else "",
         first_url=url_for("projects.contractors", q=search_param) if paging.after_id() else "",
-        record_of=procurement_pages.describe_track_record,
+        describe_record=procurement_pages.describe_track_record,
     )
 
 
@@ -69,7 +69,7 @@ def contractor(credit_code: str) -> Any:
     page_url = url_for("projects.contractor", credit_code=credit_code)
     return render_template(
         "execution/contractor.html",
-        firm=company,
+        contractor=company,
         record=performance_records.records([company.id])[company.id],
         defects=performance_records.defects(company.id),
         suspensions=queries.suspensions(company.id),

@@ -50,7 +50,7 @@ def contract(code: str) -> Any:
         step="contract",
         template="execution/contract.html",
         basis=basis,
-        pack=ruleset,
+        ruleset=ruleset,
     )
 
 

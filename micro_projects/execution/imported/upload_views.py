@@ -97,7 +97,7 @@ def _render_preview(form: UploadForm) -> tuple[str, int]:
         token=form.token.data,
         plan=plan,
         preview=preview,
-        most=MOST_SHOWN,
+        max_rows=MOST_SHOWN,
         kinds=KINDS,
         stages=rules.STAGES,
     )

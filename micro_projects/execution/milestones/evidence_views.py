@@ -50,8 +50,8 @@ def deliver(code: str, number: int) -> Any:
         template="execution/milestones/deliver.html",
         milestone=milestone,
         attached=attached,
-        used=milestone_queries.used_before(attached),
-        adding=EvidenceForm(formdata=None),
+        earlier_uses=milestone_queries.used_before(attached),
+        upload_form=EvidenceForm(formdata=None),
         back=url_for("projects.milestone", code=code, number=number),
     )
 

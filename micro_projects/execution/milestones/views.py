@@ -44,13 +44,13 @@ def plan(code: str) -> Any:
     milestones = queries.milestones(contract.id) if contract else []
     return render_template(
         "execution/milestones/plan.html",
-        whole=page,
+        project_page=page,
         project=project,
         plan=timeline.plan(contract, milestones, page.pause.at if page.pause else at) if contract else None,
-        done=rules.progress([(item.weight, item.state) for item in milestones]),
+        percent_done=rules.progress([(item.weight, item.state) for item in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
-        waits=[
+        tasks=[
             pages.describe_task(wait, at, project.purchase) for wait in queries.list_open_tasks(project.id)
         ],
         steps=pages.list_stages(page),
@@ -74,11 +74,11 @@ def milestone(code: str, number: int) -> Any:
     attached = [file for row in history for file in row.files]
     return render_template(
         "execution/milestones/milestone.html",
-        whole=page,
+        project_page=page,
         project=page.project,
         milestone=milestone_row,
-        shown=history,
-        used=milestone_queries.used_before(attached),
+        history=history,
+        earlier_uses=milestone_queries.used_before(attached),
         taken_on_map=_build_photo_map(page.project, attached),
         states=MILESTONE_STATES,
     )
@@ -145,8 +145,8 @@ def _handle_check_form(code: str, number: int, step: str) -> Any:
         template="execution/milestones/check.html",
         files=step == "inspect",
         milestone=milestone_row,
-        shown=history,
-        used=milestone_queries.used_before(file for row in history for file in row.files),
+        history=history,
+        earlier_uses=milestone_queries.used_before(file for row in history for file in row.files),
         back=url_for("projects.milestone", code=code, number=number),
     )
 
@@ -207,10 +207,10 @@ def decide_variation(code: str) -> Any:
         title=_("确认变更"),
         template="execution/milestones/variation.html",
         variation=variation,
-        waits=awaits_council,
+        awaits_council=awaits_council,
         decidable=decidable,
         obstacle=translate_refusal(refused.refusal, refused.facts)[0] if refused else "",
-        own=variation is not None and variation.proposed_by == get_actor().id,
+        is_proposer=variation is not None and variation.proposed_by == get_actor().id,
     )
 
 

@@ -57,7 +57,7 @@ def payments(code: str) -> Any:
     list_url = url_for("projects.payments", code=code)
     return render_template(
         "execution/payments/payments.html",
-        whole=project_page,
+        project_page=project_page,
         project=project_page.project,
         rows=page.rows,
         next_url=f"{list_url}?after={page.next_key}" if page.next_key else "",
@@ -80,19 +80,19 @@ def payment(code: str, number: int) -> Any:
     buyer = invoice_queries.read_buyer(invoice) if invoice else None
     return render_template(
         "execution/payments/payment.html",
-        whole=project_page,
+        project_page=project_page,
         project=project_page.project,
         line=line,
-        request_=line.request,
+        payment=line.request,
         conditions=_describe_release_conditions(project_page.project, line.request, buyer),
         **_get_button_flags(project_page, line.request, by),
-        classify=can_classify,
-        known=invoice,
+        may_classify=can_classify,
+        invoice_record=invoice,
         buyer=buyer,
         may_open=by is not None and _can_open_invoice(project_page, line.request, by),
         codes=budget_code_queries.of_payment(project_page.project, line.request) if can_classify else None,
         reversal=reversal,
-        stands_aside=lambda: (
+        is_recused=lambda: (
             "admin" in get_actor().roles
             or get_actor().id
             in task_actions.get_recused_ids(project_page.project, "confirm_reversal", line.request.id, now())

@@ -60,24 +60,24 @@ def procurement(code: str) -> Any:
         lede = pages.lede_when_over(invitation, len(comparison.lines))
     return render_template(
         "execution/procurement/procurement.html",
-        whole=project_page,
+        project_page=project_page,
         project=project,
         invitation=invitation,
-        compared=comparison,
+        comparison=comparison,
         lede=lede,
         notice=procurement_queries.open_to_objections(project.id, now()) if project_page.award else None,
-        own=procurement_queries.of_bidder(by, invitation),
+        own_quotation=procurement_queries.of_bidder(by, invitation),
         papers=procurement_queries.papers_of(invitation),
         paper_names=rules.PAPERS,
-        changing=None
+        pending_variation=None
         if project_page.award or project.state != "procuring"
         else queries.open_variation(project.id),
         may_reinvite=lambda: actions.may_reinvite(invitation),
         barred=lambda: (
             project_page.stands_aside or contractor_queries.own_suspended_until(get_actor().id, now())
         ),
-        share_of=pages.format_percent_difference,
-        record_of=pages.describe_track_record,
+        format_difference=pages.format_percent_difference,
+        describe_record=pages.describe_track_record,
         may=lambda name: may(by, name, project.place_id, project.path),
         now=now(),
     )
@@ -180,7 +180,7 @@ def quote(code: str) -> Any:
         "code": code,
         "form": form,
         "invitation": invitation,
-        "firm": contractor,
+        "contractor": contractor,
     }
     context |= {"papers": procurement_queries.papers_of(invitation), "paper_names": rules.PAPERS}
     context["suspended"] = contractor_queries.suspended_until(contractor.id, now()) if contractor else None
@@ -190,7 +190,11 @@ def quote(code: str) -> Any:
         """Render the form for submitting or replacing a sealed quotation."""
         title = _("更换密封报价") if own_quotation else _("提交密封报价")
         return render_template(
-            "execution/procurement/quote.html", **context, title=title, own=own_quotation, extra=extra
+            "execution/procurement/quote.html",
+            **context,
+            title=title,
+            own_quotation=own_quotation,
+            extra=extra,
         )
 
     if request.method != "POST" or BACK in request.form:
@@ -213,7 +217,7 @@ def quote(code: str) -> Any:
         **context,
         sealed=sealed,
         replaced=own_quotation is not None,
-        words=in_words(amount),
+        amount_in_words=in_words(amount),
     )
 
 
@@ -230,12 +234,12 @@ def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotat
     return render_template(
         "execution/procurement/quote_check.html",
         **context,
-        own=own_quotation,
-        words=in_words(amount),
-        money=budget,
-        doubt=rules.get_price_warning(amount, budget),
+        own_quotation=own_quotation,
+        amount_in_words=in_words(amount),
+        budget=budget,
+        price_warning=rules.get_price_warning(amount, budget),
         seen_name=SEEN,
-        seen=previous.receipt if previous else "",
+        previous_receipt=previous.receipt if previous else "",
         back_name=BACK,
     )
 

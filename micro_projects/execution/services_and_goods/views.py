@@ -25,7 +25,7 @@ def show_delivery(code: str) -> str:
     page, by = page_queries.load_project_page(code), get_actor_or_none()
     return render_template(
         "execution/services_and_goods/delivery.html",
-        whole=page,
+        project_page=page,
         project=page.project,
         papers=provider_queries.list_papers(page.project.id),
         paper_names=PAPERS,

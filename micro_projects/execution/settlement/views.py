@@ -34,23 +34,21 @@ def account(code: str) -> Any:
     draft, points = settlement_queries.drafted(project.id)
     return render_template(
         "execution/account.html",
-        whole=page,
+        project_page=page,
         project=project,
         sums=None if project.purchase else account_of(page, now()),
         draft=draft,
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
-        firm=parties.acts_for(by, project, page.contractor),
-        stands_aside=lambda: (
-            draft and not reply_actions.filter_impartial_ids(project, draft, [get_actor().id])
-        ),
+        is_contractor=parties.acts_for(by, project, page.contractor),
+        is_recused=lambda: draft and not reply_actions.filter_impartial_ids(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft
         and draft.state in rules.SILENT
         and now() >= draft.due_at,
         states=rules.DRAFT_STATES,
-        abouts=rules.POINTS,
-        hows=rules.DECIDED,
+        point_topics=rules.POINTS,
+        decision_methods=rules.DECIDED,
         accounts=funds_rules.ACCOUNTS,
         form=Confirm(),
     )

@@ -52,7 +52,7 @@ def settle(code: str) -> Any:
         title=_("办理决算"),
         step="settle",
         template="execution/settle.html",
-        whole=page,
+        project_page=page,
         sums=account,
         conditions=describe_conditions(page.project, account, draft, now()),
     )
@@ -99,7 +99,7 @@ def say_its_side(code: str) -> Any:
         lede=_("有人提请更换承接单位。您的说明和提请的理由一起交给财务，由它决定；已经核实的工作照付。")
         if termination and termination.contract_id
         else _("有人提请终止这个项目。您的说明和提请的理由一起交给议事会。"),
-        ending=termination,
+        termination=termination,
         faults=settlement_rules.FAULTS,
         template="execution/termination.html",
         label=_("提交并公开"),
@@ -153,7 +153,7 @@ def replace(code: str) -> Any:
         title=_("要不要更换承接单位"),
         step="" if parties.is_being_replaced(termination) else "replace",
         template="execution/termination.html",
-        ending=termination,
+        termination=termination,
         faults=settlement_rules.FAULTS,
         lede=lede,
         label=_("决定并公开"),
@@ -244,14 +244,16 @@ def warranty(code: str) -> Any:
     statuses = warranty_queries.repair_statuses(project.id, now()) if repairs else {}
     return render_template(
         "execution/warranty.html",
-        whole=page,
+        project_page=page,
         project=project,
-        pack=ruleset,
+        ruleset=ruleset,
         today=now().astimezone(ZONE).date(),
         defects=warranty_queries.defects(project, ruleset.defect_days),
-        mendings=repairs,
-        stands=statuses,
-        given={row.defect_id: contractor.name for row, contractor in repairs if not statuses[row.id].lapsed},
+        repairs=repairs,
+        repair_statuses=statuses,
+        repairers={
+            row.defect_id: contractor.name for row, contractor in repairs if not statuses[row.id].lapsed
+        },
         may=lambda name: may(by, name, project.place_id, project.path),
     )
 

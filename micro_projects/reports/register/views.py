@@ -44,7 +44,7 @@ def show_register(place: str) -> str:
     return render_template(
         "reports/register.html",
         title=_build_title(area, year, status),
-        here={"place": place, "year": year, "status": status or None},
+        url_args={"place": place, "year": year, "status": status or None},
         years=load_years(area),
         statuses=STATUSES,
         entries=queries.list_entries(condition, start, PAGE_SIZE),

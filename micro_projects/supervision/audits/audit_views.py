@@ -152,23 +152,23 @@ def _render_audit_page(
         "supervision/audits/audit.html",
         audit=audit_row,
         place=queries.place_of(audit_row),
-        audits_it=is_auditor,
-        stands_aside=audit_row.state in queries.RUNNING
+        is_auditor=is_auditor,
+        is_recused=audit_row.state in queries.RUNNING
         and not is_auditor
         and may(actor, "audit.sample", audit_row.place_id, audit_row.path),
-        heard=is_auditee,
+        is_auditee=is_auditee,
         days_owed=days_owed,
         forms={
             name: form if isinstance(form, KINDS[name]) else _build_blank_form(name, audit_row)
             for name in open_forms
         },
-        looks=_build_follow_up_forms(audit_row, form, is_auditor),
-        blank_look=_build_blank_form("look", audit_row) if is_auditor else None,
+        follow_up_forms=_build_follow_up_forms(audit_row, form, is_auditor),
+        blank_result_form=_build_blank_form("look", audit_row) if is_auditor else None,
         why_ended=queries.why_ended(audit_row) if audit_row.state == "ended" else "",
         samples=queries.samples(audit_row.id),
         items=queries.items(audit_row.id),
         papers=papers if is_auditor else [],
-        known=queries.outcomes(papers),
+        outcomes=queries.outcomes(papers),
         responses=queries.responses(audit_row.id) if is_auditor or is_auditee or audit_row.report else [],
         findings=audit_findings,
         follow_ups=queries.follow_ups(audit_row.id) if audit_findings else [],

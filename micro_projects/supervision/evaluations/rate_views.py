@@ -42,7 +42,7 @@ def rates() -> Any:
         rows = [row._replace(name=_(KINDS[row.key])) for row in rows]
     return render_template(
         "supervision/evaluations/rates.html",
-        by=by,
+        grouping=by,
         groups=BY,
         rows=rows[: rate_queries.MOST],
         is_cut=len(rows) > rate_queries.MOST,

@@ -58,10 +58,10 @@ def _render_invitees(project: Project, evaluation: Evaluation, refused: Refused 
     page = render_template(
         "supervision/evaluations/asked.html",
         project=project,
-        made=evaluation,
-        lines=queries.list_invitees(evaluation.id),
+        evaluation=evaluation,
+        invitees=queries.list_invitees(evaluation.id),
         channels=rules.CHANNELS,
-        open=evaluation.closed_at is None and now() < evaluation.closes_at,
+        is_open=evaluation.closed_at is None and now() < evaluation.closes_at,
         refused=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else 200
@@ -104,7 +104,7 @@ def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -
     page = render_template(
         "supervision/evaluations/call.html",
         project=project,
-        one=invitation,
+        invitation=invitation,
         name=db.session.get_one(Person, person).public_name,
         phone=people_queries.secret(person, "phone"),
         form=form,
@@ -186,10 +186,10 @@ def _render_entry_form(code: str, form: StaffAnswerForm, refused: Refused | None
     return render_template(
         "supervision/evaluations/enter.html",
         project=project,
-        made=evaluation,
+        evaluation=evaluation,
         form=form,
         extra=format_refusal_lines(refused),
         entered=request.method != "POST" and "entered" in request.args,
         counts=queries.count_by_channel(evaluation.id),
-        open=evaluation.closed_at is None and now() < evaluation.closes_at,
+        is_open=evaluation.closed_at is None and now() < evaluation.closes_at,
     )

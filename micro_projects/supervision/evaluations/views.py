@@ -30,9 +30,9 @@ def evaluation(code: str) -> Any:
     return render_template(
         "supervision/evaluations/evaluation.html",
         project=project,
-        courses=[display.describe_round(round_, now()) for round_ in rounds],
-        mine=own_status,
-        helps=may(by, "evaluation.record", project.place_id, project.path)
+        rounds=[display.describe_round(round_, now()) for round_ in rounds],
+        viewer=own_status,
+        may_record=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
     )
 
@@ -64,9 +64,9 @@ def _render_answer_form(project: Project, form: Answer, refused: Refused | None 
     return render_template(
         "supervision/evaluations/evaluate.html",
         project=project,
-        asked=latest,
+        evaluation=latest,
         form=form,
         extra=format_refusal_lines(refused),
-        open=latest.closed_at is None and now() < latest.closes_at,
+        is_open=latest.closed_at is None and now() < latest.closes_at,
         answered=entry is not None and queries.has_answered(latest.id, entry),
     )

@@ -14,5 +14,5 @@ def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
     similar = queries.find_similar_projects(title, wish, kind, path)
     guidance = rules.guidance(similar, f"{title}\n{wish}")
     return Markup(  # nosec B704 - a template of ours, escaped there
-        render_template("supervision/library/_guidance.html", told=guidance, path=path, quantity=quantity)
+        render_template("supervision/library/_guidance.html", guidance=guidance, path=path, quantity=quantity)
     )

@@ -91,9 +91,9 @@ def payment_part(project: Project, request: PaymentRequest, by: Actor | None) ->
     page = render_template(
         "supervision/oversight/_payment.html",
         project=project,
-        request_=request,
+        payment=request,
         rows=rows,
-        raises=raises,
+        may_raise=raises,
         states=FINDING_STATES,
         tones=FINDING_TONES,
         rules=rules,

@@ -52,8 +52,8 @@ def refund_account(code: str, number: int) -> Any:
         lambda now: actions.enter_refund_account(get_actor(), project, pledge, read_details(), now),
         lambda: url_for("bank.refund_account", code=code, number=number),
         pledge=pledge,
-        sources=url_for("funds.sources", code=code),
-        live=account_queries.usable_or_pending(pledge.name, pledge=pledge.id),
+        sources_url=url_for("funds.sources", code=code),
+        accounts=account_queries.usable_or_pending(pledge.name, pledge=pledge.id),
         refused=account_queries.refused(pledge=pledge.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -69,7 +69,9 @@ def check_refund_account(code: str, number: int) -> Any:
     pending = live_accounts.get("entered")
     if pending is None and request.method != "POST":
         context["refused"] = account_queries.refused(pledge=pledge.id)
-        return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **context)
+        return render_template(
+            "execution/bank/accounts/check_refund_account.html", pending_account=None, **context
+        )
     account, form = require_found(pending, refusals.NOT_WAITING), ContributorCallBackForm()
     return handle_bank_form(
         "execution/bank/accounts/check_refund_account.html",
@@ -78,8 +80,8 @@ def check_refund_account(code: str, number: int) -> Any:
             get_actor(), project, account, form.heard.data or "", pledge.document, now
         ),
         lambda: url_for("bank.check_refund_account", code=code, number=number),
-        waiting=account,
-        refuse=url_for("bank.refuse_refund_account", code=code, number=number),
+        pending_account=account,
+        refuse_url=url_for("bank.refuse_refund_account", code=code, number=number),
         **context,
     )
 

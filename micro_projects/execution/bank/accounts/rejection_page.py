@@ -40,6 +40,6 @@ def refuse(
         title=_("尾号%(tail)s的账户没有通过核实", tail=account.tail),
         label=pgettext("button", "不通过"),
         back=back,
-        meant=account_version,
+        account_version=account_version,
         **context,
     )

@@ -48,8 +48,8 @@ def firm_account() -> Any:
             get_actor(), form.holder.data or "", _read_account_details(form), now
         ),
         lambda: url_for("bank.firm_account"),
-        firm=contractor,
-        live=account_queries.usable_or_pending(contractor.name, contractor=contractor.id),
+        contractor=contractor,
+        accounts=account_queries.usable_or_pending(contractor.name, contractor=contractor.id),
         refused=account_queries.refused(contractor=contractor.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -65,9 +65,9 @@ def check_account(credit_code: str) -> Any:
     if pending is None and request.method != "POST":
         return render_template(
             "execution/bank/accounts/check_account.html",
-            firm=contractor.firm,
-            live=account_queries.usable_or_pending(contractor.firm.name, contractor=contractor.firm.id),
-            waiting=None,
+            contractor=contractor.firm,
+            accounts=account_queries.usable_or_pending(contractor.firm.name, contractor=contractor.firm.id),
+            pending_account=None,
             refused=account_queries.refused(contractor=contractor.firm.id),
         )
     account = require_found(pending, refusals.NOT_WAITING)
@@ -81,10 +81,10 @@ def check_account(credit_code: str) -> Any:
             get_actor(), contractor, account, form.heard.data or "", form.called.data or "", now
         ),
         lambda: url_for("bank.check_account", credit_code=credit_code),
-        firm=contractor.firm,
-        live=live_accounts,
-        waiting=account,
-        known=last_phone,
+        contractor=contractor.firm,
+        accounts=live_accounts,
+        pending_account=account,
+        last_phone=last_phone,
         outdated=not _can_be_paid(contractor.firm),
     )
 
@@ -120,5 +120,5 @@ def paying_account(place: str) -> Any:
         ),
         lambda: url_for("bank.overview", place=place),
         place=area,
-        paying=account,
+        paying_account=account,
     )

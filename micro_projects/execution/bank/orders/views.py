@@ -57,16 +57,16 @@ def overview(place: str) -> Any:
         "execution/bank/overview.html",
         place=area,
         paying=account,
-        own=has_own_account,
-        left=unordered,
+        has_own_account=has_own_account,
+        unordered=unordered,
         sum=Money.sum(payment.amount for payment in unordered),
         checks=task_queries.to_check(by),
-        accounts=(workloads := task_queries.accounts(area.id) if has_own_account else []),
+        workloads=(workloads := task_queries.accounts(area.id) if has_own_account else []),
         undecided=sum(workload.undecided for workload in workloads),
         orders=page(orders, lambda row: row[0].number, AT_ONCE),
         statements=page(statements, lambda row: row.number, AT_ONCE),
         after=after,
-        turned=partial(_build_page_url, area.code, after),
+        build_page_url=partial(_build_page_url, area.code, after),
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
         may=lambda name: may(by, name, area.id, area.path),
@@ -110,9 +110,9 @@ def new_order(place: str) -> Any:
         ready=list(ready.values()),
         accounts=" ".join(sorted({hash_version(payment.account_id or 0) for payment in ready.values()})),
         sum=Money.sum(payment.amount for payment in ready.values()),
-        later=len(payable) - len(ready),
+        deferred_count=len(payable) - len(ready),
         blocked=[payment for payment in unordered if not payment.is_ready or payment.code in possibly_paid],
-        doubted=possibly_paid,
+        possibly_paid=possibly_paid,
         confirmed=double_payment_queries.confirmed(
             [payment.id for payment in unordered if payment.code in possibly_paid and not payment.is_refund]
         ),
@@ -144,11 +144,13 @@ def order(place: str, number: int) -> Any:
         order=payment_order,
         code=rules.order_code(area.code, number),
         lines=lines,
-        changed=[
+        changed_rows=[
             n for n, line in enumerate(waiting, 1) if not line.still_holds or line.code in received_codes
         ],
-        closed=payment_order.state == "made" and queries.is_closed(payment_order.account_id),
-        left=[line for line in lines if payment_order.state == "sent" and line.is_out and not line.is_shown],
+        account_closed=payment_order.state == "made" and queries.is_closed(payment_order.account_id),
+        unpaid_lines=[
+            line for line in lines if payment_order.state == "sent" and line.is_out and not line.is_shown
+        ],
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
         may=lambda name: may(by, name, area.id, area.path),

@@ -69,7 +69,7 @@ def explain_lines(place: str) -> Any:
         return render_template(
             "execution/bank/statements/explain.html",
             place=area,
-            find=search_form,
+            search_form=search_form,
             form=form,
             count=len(matching),
             limit=review_queries.get_limit(),

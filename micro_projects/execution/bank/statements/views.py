@@ -131,17 +131,17 @@ def _render_preview(
     return render_template(
         "execution/bank/statements/preview.html",
         place=place,
-        paying=account,
+        paying_account=account,
         form=form,
         token=token,
-        asked=questions,
+        column_questions=questions,
         balances=_list_resubmit_fields(form),
         statements=parsed.statements,
-        first=lines[:FIRST],
+        first_lines=lines[:FIRST],
         count=len(lines),
-        known=upload_parsing.count_imported_lines(account, parsed.statements),
-        came=Money.sum(line.amount for line in lines if line.amount > ZERO),
-        went=-Money.sum(line.amount for line in lines if line.amount < ZERO),
+        duplicate_count=upload_parsing.count_imported_lines(account, parsed.statements),
+        received=Money.sum(line.amount for line in lines if line.amount > ZERO),
+        paid=-Money.sum(line.amount for line in lines if line.amount < ZERO),
         notes=[note(warning) for warning in parsed.notes],
     )
 
@@ -166,11 +166,11 @@ def _render_upload_page(
     return render_template(
         "execution/bank/statements/new_statement.html",
         place=place,
-        paying=account,
+        paying_account=account,
         form=form,
         faults=faults[:MOST_FAULTS],
         count=len(faults),
-        asked=questions,
+        column_questions=questions,
         balances=_list_resubmit_fields(form),
         token=token,
     )
@@ -262,7 +262,7 @@ def settle(place: str, number: int, line: int) -> Any:
         ),
         lambda: url_for("bank.undecided", place=place),
         place=area,
-        told=_prepare_lines(area, [row])[0],
+        line=_prepare_lines(area, [row])[0],
         limit=review_queries.get_limit(),
     )
 

@@ -74,15 +74,15 @@ def freeze(place: str, year: Slug, number: int) -> Any:
     return render_template(
         "execution/funds/freeze.html",
         trail=build_breadcrumbs(community, year),
-        where={"place": place, "year": year, "number": number},
-        row=row,
+        url_args={"place": place, "year": year, "number": number},
+        freeze=row,
         kind=kind,
         code=code,
         scope=_("项目%(code)s", code=code) if kind == "project" else _describe_freeze_scope(cycle),
         year=year,
-        confirms=is_staff and actor is not None and _can_confirm(actor, cycle, row),
-        asks=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
-        works=is_staff,
+        may_confirm=is_staff and actor is not None and _can_confirm(actor, cycle, row),
+        may_request=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
+        is_staff=is_staff,
         rules=rules,
     )
 

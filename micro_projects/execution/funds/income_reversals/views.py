@@ -39,9 +39,9 @@ def strikes(place: str, year: Slug) -> Any:
     return render_template(
         "execution/funds/income_reversals.html",
         trail=build_breadcrumbs(community, year),
-        of={"place": place, "year": year},
+        url_args={"place": place, "year": year},
         entries=entries,
-        gainsaid=queries.contradicted_by_bank(cycle, entries),
+        contradicted=queries.contradicted_by_bank(cycle, entries),
         acts=ACT_WORDS,
     )
 
@@ -56,15 +56,16 @@ def strike(place: str, year: Slug, number: int) -> Any:
     return render_template(
         "execution/funds/income_reversal.html",
         trail=_build_reversal_breadcrumbs(place, year),
-        of={"place": place, "year": year, "number": number},
-        typed=entry,
-        gainsaid=queries.contradicted_by_bank(cycle, [entry]),
+        url_args={"place": place, "year": year, "number": number},
+        income=entry,
+        contradicted=queries.contradicted_by_bank(cycle, [entry]),
         obstacle=format_refusal_lines(queries.obstacle(cycle, entry))
         if decides and not entry.is_struck
         else (),
-        proposes=may(actor, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(actor, cycle, entry, context.now()) and "admin" not in get_actor().roles,
-        declines=queries.may_decline(actor, cycle, entry, context.now()),
+        may_propose=may(actor, "funds.propose_strike", cycle.place_id, cycle.path),
+        may_confirm=queries.may_confirm(actor, cycle, entry, context.now())
+        and "admin" not in get_actor().roles,
+        may_decline=queries.may_decline(actor, cycle, entry, context.now()),
         acts=ACT_WORDS,
     )
 
@@ -107,7 +108,7 @@ def _handle_reversal_form(
         url_for("funds.strike", place=place, year=year, number=number),
         template="execution/funds/income_reversal_form.html",
         trail=_build_reversal_breadcrumbs(place, year),
-        typed=entry,
+        income=entry,
         acts=ACT_WORDS,
         **page_context,
     )

@@ -42,7 +42,7 @@ def sources(code: str) -> Any:
         project=project,
         title=_get_project_title(project),
         public=Money.sum(balances.values()),
-        others=Money.sum(totals.balance for totals in pledges),
+        contributed=Money.sum(totals.balance for totals in pledges),
         pledged=pledges,
         refunds={number: part for statuses in parts for number, part in statuses.items()},
         unsigned=unsigned,

@@ -47,7 +47,7 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
         "cycle": cycle,
         "closed": closed,
         "at": closed.closing.ends_at if closed else now(),
-        "made": add_up(before),
+        "statement": add_up(before),
         "later": bool(after),
         "balanced": add_up([*before, *after]).balances == dict.fromkeys(rules.ACCOUNTS, 0) | balances,
         "unconfirmed": describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id)),
@@ -60,15 +60,15 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
 def statement(place: str, year: Slug) -> Any:
     """Show a cycle's annual financial statement."""
     context = _load_statement_context(place, year)
-    figures: Statement = context["made"]
+    figures: Statement = context["statement"]
     return render_template(
         "execution/funds/statement.html",
         **context,
         trail=build_breadcrumbs(context["place"], year),
-        where=describe_use(figures, year),
+        summary=describe_use(figures, year),
         used=used(figures),
         total=received(figures),
-        came_in=came_in(figures),
+        income=came_in(figures),
         accounts=rules.ACCOUNTS,
         acts=rules.ACT_WORDS,
         money=Money,
@@ -87,7 +87,7 @@ def statement_pdf(place: str, year: Slug) -> Any:
 
 def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
     """Build the printable financial statement of a cycle, final or to date."""
-    figures: Statement = context["made"]
+    figures: Statement = context["statement"]
     sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(figures))
     columns = [
         (_("项目"), "text"),

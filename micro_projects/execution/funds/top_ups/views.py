@@ -60,11 +60,11 @@ def top_up(place: str, year: Slug, number: int) -> Any:
         trail=build_breadcrumbs(community, year),
         place=community,
         cycle=cycle,
-        row=row,
-        struck=row.state == "posted" and row not in queries.posted(cycle.id),
-        works=is_staff,
-        own=is_staff and get_actor().id == row.recorded_by,
-        confirms=is_staff
+        top_up=row,
+        is_reversed=row.state == "posted" and row not in queries.posted(cycle.id),
+        is_staff=is_staff,
+        is_recorder=is_staff and get_actor().id == row.recorded_by,
+        may_confirm=is_staff
         and two_person_rule.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
         states=rules.STATES,
         offices=two_person_rule.OFFICES,

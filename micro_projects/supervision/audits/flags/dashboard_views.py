@@ -58,13 +58,13 @@ def desk() -> Any:
     return render_template(
         "supervision/audits/flags/dashboard.html",
         **selection.context,
-        chosen=selection.place,
+        selected_place=selection.place,
         form=selection.form,
         flags=results.flags,
         entries=attach_notes(results.flags, get_actor()),
         cached_at=results.cached_at,
-        most=flag_rules.MOST,
-        quiet=[_(flag.check.name) for flag in results.flags if not flag.rows],
+        max_rows=flag_rules.MOST,
+        passed_checks=[_(flag.check.name) for flag in results.flags if not flag.rows],
         audits=[
             audit_row for path in paths for audit_row in queries.listed(path, 0, MOST_OPEN, running=True)
         ],
@@ -104,9 +104,9 @@ def journal() -> Any:
         "supervision/audits/flags/audit_trail.html",
         form=form,
         page=page,
-        kept=url_args,
+        url_args=url_args,
         after=paging.after(),
-        words=action_label_catalogue.WORDS,
+        action_labels=action_label_catalogue.WORDS,
     )
 
 
@@ -133,7 +133,7 @@ def _render_entry_page(number: int, form: forms.Unmask, *, name: str = "", extra
         form=form,
         name=name,
         extra=list(extra),
-        words=action_label_catalogue.WORDS,
+        action_labels=action_label_catalogue.WORDS,
     )
 
 
@@ -177,9 +177,9 @@ def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> A
         "supervision/audits/flags/hidden_files.html",
         page=paging.page(rows, lambda row: row.id),
         after=paging.after(),
-        matters=audit_trail_queries.map_service_request_codes(rows),
+        request_codes=audit_trail_queries.map_service_request_codes(rows),
         withheld=audit_trail_queries.of_withheld(rows),
-        why=(format_refusal(refused) if refused else ""),
+        error=(format_refusal(refused) if refused else ""),
     )
     return page, status
 

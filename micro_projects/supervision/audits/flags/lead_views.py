@@ -46,7 +46,7 @@ class Selection:
     @property
     def context(self) -> dict[str, Any]:
         """What the tables of flags need."""
-        return {"kept": self.args, "subject": catalogue.subject, "party_roles": ROLES, "topics": TOPICS}
+        return {"url_args": self.args, "subject": catalogue.subject, "party_roles": ROLES, "topics": TOPICS}
 
 
 def read_selection() -> Selection:

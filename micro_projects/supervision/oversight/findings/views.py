@@ -81,8 +81,8 @@ def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None 
     """Render the new-finding form with any error."""
     return render_template(
         "supervision/oversight/raise.html",
-        about=subject,
-        described=_describe_subject(subject.kind, subject.id, subject.code),
+        subject=subject,
+        subject_link=_describe_subject(subject.kind, subject.id, subject.code),
         form=form,
         is_supervisor=not rules.office_of(get_actor(), subject.path),
         extra=format_refusal_lines(refused),
@@ -162,8 +162,8 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
     return render_template(
         "supervision/oversight/finding.html",
         finding=finding,
-        described=_describe_subject(finding.about_kind, finding.about_id, finding.about_code),
-        by=names([finding.raised_by]).get(finding.raised_by, ""),
+        subject=_describe_subject(finding.about_kind, finding.about_id, finding.about_code),
+        raiser_name=names([finding.raised_by]).get(finding.raised_by, ""),
         history=sorted([*answers, *reviews], key=lambda row: row[0].number),
         attachments=finding_queries.list_attachments(finding.id),
         recoveries=recoveries,

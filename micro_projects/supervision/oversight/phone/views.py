@@ -58,7 +58,12 @@ def tasks_page() -> Any:
     ]
     all_tasks = tasks.in_order([*tasks.today(get_actor().id, own), *others])
     return render_template(
-        "supervision/oversight/tasks.html", own=own, tasks=all_tasks, round=bool(others), now=at, **phone()
+        "supervision/oversight/tasks.html",
+        projects=own,
+        tasks=all_tasks,
+        has_other_tasks=bool(others),
+        now=at,
+        **phone(),
     )
 
 
@@ -133,7 +138,7 @@ def phone_check(code: str, number: int) -> Any:
         "supervision/oversight/check_form.html",
         project=project,
         milestone=milestone,
-        shown=milestone_queries.history(milestone.id),
+        history=milestone_queries.history(milestone.id),
         form=Inspect(),
         sentence=for_phone(
             milestone_actions.NOT_PASSED, code=code, title=project.title, milestone=milestone.title

@@ -40,9 +40,9 @@ def guide(code: str) -> Any:
     return render_template(
         "supervision/oversight/guide.html",
         project=project,
-        words=guide_texts,
-        who=_list_contacts(project),
-        mine=own_seat,
+        texts=guide_texts,
+        contacts=_list_contacts(project),
+        own_seat=own_seat,
     )
 
 
