@@ -32,6 +32,7 @@ class PostingTable(BulkTable[Notice]):
     permission = "notice.report_posted"
     record_endpoint = "notices.report_form"
     record_heading = N_("公示")
+    needs_preview = False
 
     def build_sections(self) -> Mapping[str, Form]:
         """Create the form for the board and photo, suggesting the board used last."""

@@ -98,6 +98,7 @@ class BulkTable(ABC, Generic[Record]):
     """The page that does the same for a single record."""
     record_heading: ClassVar[str]
     columns: ClassVar[Sequence[Column]] = ()
+    needs_preview: ClassVar[bool] = True
 
     def __init__(self, by: Actor, cycle: Cycle, now: datetime, page: int = 1) -> None:
         """Build the forms: for a page of the waiting records, or for the rows that were submitted."""

@@ -41,7 +41,7 @@ def edit_table(code: str, step: str) -> Any:
             render,
             url_for("bulk.edit_table", code=code, step=step, saved=len(table.selected)),
             ahead=table.validate,
-            within=partial(publish, always=True),
+            within=partial(publish, always=True, optional=not table.needs_preview),
         )
     except PreviewRequired as unseen:
         return render_template(

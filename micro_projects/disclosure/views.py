@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import jsonify, redirect, render_template, url_for
@@ -142,7 +143,7 @@ def report(code: str) -> Any:
         record_posting,
         lambda refused: _render_report_form(notice_row, form, refused),
         url_for("notices.notice", code=code),
-        within=publish,
+        within=partial(publish, optional=True),
     )
 
 

@@ -28,6 +28,8 @@ from micro_projects.web.transactions import begin_write
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 """Field names on the preview page: the digest, the back button and the originating URL."""
+WANTED = "preview-wanted"
+"""Name of the button that asks for a preview where it is optional."""
 KEPT = "-kept"
 """Suffix of the field that refers to a file uploaded before the preview."""
 KEPT_SECONDS = 6 * 3600
@@ -80,18 +82,23 @@ def digest_of(would: tuple[WouldPublish, ...]) -> str:
 
 
 @contextmanager
-def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Iterator[datetime]:
+def publish(
+    read: Sequence[str] | None = None, *, always: bool = False, optional: bool = False
+) -> Iterator[datetime]:
     """Open a write transaction that commits only if the user has previewed its disclosures, or it has none.
 
     Otherwise it rolls back and raises `PreviewRequired`. Raises `GoBack` if the user clicked Back on the preview.
     For forms filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of
-    the digest. `always` asks for confirmation even if nothing is disclosed.
+    the digest. `always` asks for confirmation even if nothing is disclosed. An `optional` preview is shown only
+    if the user asks for it.
     """
     if BACK in request.form:
         raise GoBack(NOT_YET)
     with begin_write(once=PAGE) as at:
         with guard_disclosures() as disclosures:
             yield at
+        if optional and WANTED not in request.form:
+            return
         digest = digest_of(tuple(disclosures))
         if (disclosures or always) and not (
             request.form.get(SEEN) == digest if read is None else _matches_texts_read(disclosures, read)

@@ -150,9 +150,7 @@ def test_a_worker_reports_a_notice_posted(person: Person, script: bool) -> None:
     )
     page.get_by_label("照片说明").fill("公告栏上贴好的公示")
     page.get_by_role("button", name="登记已张贴").click()
-    assert where in page.inner_text("main"), "what will be public is shown first"
-    page.get_by_role("button", name="确认公开").click()
-    assert page.url.endswith("/notices/FT-LH-2026-D1")
+    page.wait_for_url("**/notices/FT-LH-2026-D1")
     assert where in page.inner_text("main")
 
 

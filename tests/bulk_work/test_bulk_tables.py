@@ -187,7 +187,7 @@ def test_notices_are_posted_and_proposals_approved_in_bulk(app, story, deliberat
     assert "rows" not in page.form("posting").values  # the fixtures post every notice on a first board
     worker.press(
         page,
-        SUBMIT,
+        "登记并公开",
         rows=page.form("posting").choices["rows"],
         board="东门",
         photo=upload(),
@@ -221,7 +221,9 @@ def test_unposted_notice_is_preselected_in_posting_table(app, story):
     story.pass_days(2)
     while make_due(app):
         pass
-    Person(app, "worker1").press(URL + "posting", SUBMIT, board="东门", photo=upload(), photo_alt="公告栏")
+    worker = Person(app, "worker1")
+    worker.client.confirms = False
+    worker.press(URL + "posting", "登记并公开", board="东门", photo=upload(), photo_alt="公告栏")
     assert list(db.session.scalars(select(PostingReport.board))) == ["东门"]
 
 

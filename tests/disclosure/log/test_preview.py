@@ -27,7 +27,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web import preview
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.pending_disclosure import WouldPublish
-from micro_projects.web.preview import BACK, SEEN, digest_of
+from micro_projects.web.preview import BACK, SEEN, WANTED, digest_of
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -142,11 +142,23 @@ def test_unauthorized_action_is_refused_before_preview(case, reader):
     assert SEEN not in answer.get_data(as_text=True)
 
 
+def test_posting_takes_one_submission_and_a_second_click_adds_nothing(case, reader):
+    sheet_made(case)
+    sign_in(reader, "worker1")
+    url = f"/notices/{case.code}/report"
+    values = Page(url, 200, reader.get(url).text).form("/report").values
+    for board, status in (("东门 13800138000", 422), ("东门", 303), ("东门", 303)):
+        sent = {"board": board, "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
+        assert reader.post(url, data=values | sent).status_code == status
+    boards = select(PostingReport.board).where(PostingReport.file_id.is_not(None))
+    assert db.session.scalars(boards).all() == ["东门"]
+
+
 def test_uploaded_photo_survives_preview(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    page, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
+    page, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent | {WANTED: "1"}))
     assert "东门公告栏" in page.text
     assert db.session.scalars(select(File.id)).all() == []
     assert reader.post(form.action, data=form.values).status_code == 303
@@ -160,7 +172,7 @@ def test_double_submit_keeps_evidence(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent | {WANTED: "1"}))
     assert reader.post(form.action, data=form.values).status_code == 303
     kept = db.session.scalars(select(File)).one()
     reports = len(db.session.scalars(select(PostingReport)).all())
@@ -175,7 +187,7 @@ def test_photo_cleaned_up_during_preview_must_be_uploaded_again(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent | {WANTED: "1"}))
     storage.discard_old(*storage.tokens())
     assert "请重新选择" in reader.post(form.action, data=form.values).text
     assert db.session.scalars(select(File.id)).all() == []
@@ -185,7 +197,7 @@ def test_pending_upload_cannot_be_used_by_another_user(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent | {WANTED: "1"}))
     stolen = {k: v for k, v in form.values.items() if k.startswith("photo")}
     other = case.app.test_client()
     other.confirms = False

@@ -337,7 +337,9 @@ def test_posting_report_needs_photo_and_discloses_printout_and_photo_hashes(stor
         assert refused.status_code == 422
     kept = re.findall(r'name="photo-kept" value="([^"]+)"', refused.text)  # nobody chooses the photo twice
     client.confirms = False
-    again = client.post(report, data={"board": "公告栏", "photo_alt": "公示", "photo-kept": kept})
+    again = client.post(
+        report, data={"board": "公告栏", "photo_alt": "公示", "photo-kept": kept, "preview-wanted": "1"}
+    )
     assert (again.status_code, "photo-kept" in again.text) == (200, True)
     client.confirms = True
     with pytest.raises(Refused) as refused, begin_write() as now:
