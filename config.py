@@ -297,7 +297,7 @@ def misspelt(env: Mapping[str, str]) -> Iterator[str]:
         if ours := re.match("MICRO[-_]?PROJECTS?_(.*)", name.upper()):
             near = get_close_matches(ours[1], known, n=1)
             hint = f"did you mean {PREFIX}{near[0]}?" if near else "all are listed in docs/admin/settings.md"
-            yield f"{name} is no setting and has no effect; {hint}"
+            yield f"{name} is not a setting and has no effect; {hint}"
 
 
 def _in_home(home: Path) -> str:

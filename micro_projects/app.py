@@ -139,7 +139,7 @@ def _init_database(app: Flask) -> None:
         db.init_app(app)
     except (ArgumentError, TypeError, ValueError):
         raise WrongSetting(
-            "MICRO_PROJECTS_DATABASE_URL cannot be read; give sqlite:////FOLDER/FILE or "
+            "MICRO_PROJECTS_DATABASE_URL cannot be read; use sqlite:////FOLDER/FILE or "
             "postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME, and in a password write @ as %40"
         ) from None
     with app.app_context():
@@ -184,12 +184,12 @@ def _init_login_manager(app: Flask) -> None:
 def _find_readiness_problem(app: Flask) -> str:
     """Return why the server is not ready for traffic, or "" if it is. Raises if the database is unreachable."""
     if measure_clock_jump(app) is not None:
-        return "the machine's clock has leapt; see micro-projects clock"
+        return "the system clock has jumped; see micro-projects clock"
     if signing_failed(app.extensions["clock"].now()):
         return "the log is not signed; see micro-projects doctor"
     tick_file: Path = app.extensions["settings"].home / TICK_MARK
     if not tick_file.exists() or abs(time.time() - tick_file.stat().st_mtime) > STALE_SECONDS:
-        return "the last tick is over a minute old"
+        return "the scheduler has not run for over a minute"
     return ""
 
 

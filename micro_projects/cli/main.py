@@ -275,9 +275,9 @@ def clock(right: bool) -> None:
         click.echo("this is a rehearsal: the clock was moved by micro-projects rehearse")
     if jump is not None:
         raise CommandRefused(
-            f"it leapt by {round(jump.total_seconds())} seconds, "
-            f"so nothing is done. Compare it with a clock you trust. "
-            "Wrong: put it right (timedatectl), and everything goes on by itself. Right: micro-projects clock --right"
+            f"the system clock jumped by {round(jump.total_seconds())} seconds, so the site is read-only. "
+            "Compare it with a clock you trust. If it is wrong, correct it (timedatectl) and work resumes. "
+            "If it is right, run micro-projects clock --right"
         )
 
 
@@ -287,15 +287,15 @@ def clock(right: bool) -> None:
 def doctor(as_json: bool, files: bool = False) -> None:
     """Check the settings, schema, ledger, public log and data invariants; exit 1 on findings."""
     from micro_projects.ops.doctor import examine
+    from micro_projects.ops.doctor_report import format_report, get_remedy
 
     with application() as app:
         findings = examine(app, files=files)
     if as_json:
-        click.echo(json.dumps([item._asdict() for item in findings], ensure_ascii=False, indent=1))
+        report = [finding._asdict() | {"remedy": get_remedy(finding.check)} for finding in findings]
+        click.echo(json.dumps(report, ensure_ascii=False, indent=1))
     else:
-        for finding in findings:
-            click.echo(f"{finding.check}: {finding.what}")
-        click.echo(f"{len(findings)} findings")
+        click.echo("\n".join(format_report(findings)))
     sys.exit(1 if findings else 0)
 
 
@@ -388,7 +388,7 @@ def backup(path: Path) -> None:
         say_damaged(Folder(path / "files"))
         if say_lost():
             raise CommandRefused(
-                f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL"
+                f"{path} contains the database but no uploaded files; check MICRO_PROJECTS_STORAGE_URL"
             )
         with suppress(OSError):  # a backup of a read-only disk still counts as made
             (app.extensions["settings"].home / BACKUP_MARK).touch()
@@ -429,7 +429,7 @@ def move(url: str) -> None:
         comparisons = run(db.engine, url or click.prompt("postgresql+psycopg://…", hide_input=True))
     for comparison in comparisons:
         click.echo(f"{comparison.what:<34} {comparison.many:>10}  {comparison.value}")
-    click.echo("equal on both sides, and moved. Nothing is written to the old database any more.")
+    click.echo("the data was moved to PostgreSQL and verified. The old database no longer accepts writes.")
     click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
 
 
@@ -455,7 +455,7 @@ def _fill_demo(app: Flask) -> None:
     if filling.is_filled():
         filling.go_on(app)
     else:
-        click.echo("playing the demo's year (once, some minutes) …")
+        click.echo("simulating the demo's year (first run only; this takes a few minutes) …")
         filling.play(app)
 
 
@@ -470,7 +470,7 @@ def _describe_unmoved_clock(now: datetime) -> str:
 def _describe_failed_job(error: Exception) -> str:
     """Return one line about a scheduled job that could not list its due items."""
     reason = " ".join(f"{type(error.__cause__).__name__} {error.__cause__}".split())
-    return f"{error} could not say what is due; all other work is done: {reason}"
+    return f"{error} failed to list due work; all other jobs were run: {reason}"
 
 
 def _format_time(at: datetime) -> str:
@@ -488,12 +488,12 @@ def _parse_time_option(text: str, zone: tzinfo | None = None) -> datetime:
     try:
         at = datetime.fromisoformat(text)
     except ValueError as error:
-        raise click.UsageError(f"{text} is no time; give 2026-03-02T09:00+08:00") from error
+        raise click.UsageError(f"{text} is not a valid time; use the form 2026-03-02T09:00+08:00") from error
     at = at.replace(tzinfo=at.tzinfo or zone)
     if at.tzinfo is None:
         raise click.UsageError("the time needs its zone, as in 2026-03-02T09:00+08:00")
     if not 1900 <= at.year < 2300:
-        raise click.UsageError(f"{text} is too far off; give a year from 1900 to 2299")
+        raise click.UsageError(f"{text} is out of range; give a year from 1900 to 2299")
     return at
 
 

@@ -256,12 +256,12 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
     if server.encoding != "UTF8":
         yield (
             f"the database {server.name} is encoded in {server.encoding}, "
-            f"which cannot hold what people write; make one with: "
+            f"which cannot store all characters; create a new one with: "
             f"createdb --encoding=UTF8 --locale=C.UTF-8 --template=template0 --owner={server.role} NAME"
         )
     if server.replication != "origin":
         yield (
-            f"session_replication_role is {server.replication}, so the guards in the database are asleep; "
+            f"session_replication_role is {server.replication}, so the database's triggers are disabled; "
             f"reset it for the role {server.role} and the database {server.name}"
         )
     if server.elsewhere:
@@ -270,11 +270,11 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
         yield (
             f"tables belong to the role {server.owner}, "
             f"so {server.role} cannot change them; connect as {server.owner}, "
-            f"or let its owner say: REASSIGN OWNED BY {server.owner} TO {server.role}"
+            f"or have that role run: REASSIGN OWNED BY {server.owner} TO {server.role}"
         )
     if making and not server.makes:
         yield (
-            f"the role {server.role} may not make tables in the schema public; let the owner of the database say: "
+            f"the role {server.role} may not create tables in the schema public; have the database's owner run: "
             f"ALTER DATABASE {server.name} OWNER TO {server.role}, and on PostgreSQL 14 or older: "
             f"GRANT ALL ON SCHEMA public TO {server.role}"
         )

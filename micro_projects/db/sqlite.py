@@ -82,7 +82,7 @@ def list_foreign_key_violations(connection: Any) -> Iterator[str]:
     """Yield a message for each pair of tables with foreign key violations, which external writers can leave."""
     query = 'SELECT "table", parent, count(*) FROM pragma_foreign_key_check GROUP BY 1, 2 ORDER BY 1, 2'
     for table, parent, rows in connection.exec_driver_sql(query):
-        yield f"{rows} of the rows of {table} name a row of {parent} that is not there"
+        yield f"table {table} refers to missing rows of {parent} in {rows} of its rows"
 
 
 @contextmanager

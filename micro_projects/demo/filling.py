@@ -157,9 +157,9 @@ def _mark_fill_started(settings: Settings) -> Path:
     is_demos = marker.exists() or (settings.home / positions.STANDS).exists()
     if in_use and not is_demos and signing_keys.files(settings.keys):
         raise WrongSetting(
-            f"{settings.keys} holds a district's keys, which the demo would replace; "
-            "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED. "
-            "If they are only an earlier demo's, move that folder away"
+            f"{settings.keys} holds a district's keys, which the demo would replace; use a separate "
+            "MICRO_PROJECTS_HOME and unset MICRO_PROJECTS_SHARED. If the keys belong to an earlier demo, "
+            "move that folder away"
         )
     marker.touch()
     signing_keys.set_aside(settings.keys)

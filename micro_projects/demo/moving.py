@@ -137,7 +137,7 @@ def _simulate_next_stage(app: Flask, place: str, person_id: int | None) -> None:
         skip_phase(stage, person_id)
         write_stands(app)
     except Exception as error:
-        log.exception("skipping %s failed", place)
+        log.exception("could not advance demo community %s to its next phase", place)
         failure = {"place": place, "reason": str(error) if isinstance(error, Stuck) else repr(error)}
         atomic_file.write_atomically(settings.home / FAILURE, json.dumps(failure).encode(), 0o644)
         shutil.copyfile(progress, settings.home / STUCK)

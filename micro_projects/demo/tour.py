@@ -19,6 +19,7 @@ from micro_projects.demo.year import Year
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import migrations
+from micro_projects.ops.doctor_report import format_count
 from micro_projects.settings import from_environment
 
 START = datetime.fromisoformat("2026-01-12T09:00+08:00")
@@ -43,7 +44,7 @@ def tour(say: Say) -> int:
                 findings = [finding for finding in examine(stage.app) if finding.check != "holidays"]
             for finding in findings:
                 say(f"doctor: {finding.check}: {finding.what}")
-            say(f"doctor: {len(findings)} findings; the tour took {time.monotonic() - began:.0f} s")
+            say(f"doctor: {format_count(findings)}; the tour took {time.monotonic() - began:.0f} s")
         finally:
             stage.close()
             server.shutdown()

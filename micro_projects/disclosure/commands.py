@@ -57,7 +57,7 @@ def rotate(finish: bool) -> None:
             with begin_write() as now:
                 retired_key = actions.end_key(CLOCK_ACTOR, signing_queries.by_id(head.id), now)
             signing_keys.destroy(folder, head.code, retired_key.number)
-            click.echo(f"key {retired_key.number} of {head.code} signs no more")
+            click.echo(f"key {retired_key.number} of {head.code} is retired")
             return
         with begin_write() as now:
             key = actions.add_key(
@@ -83,7 +83,7 @@ def succeed(why: str | None) -> None:
     folder, address = _require_private_key_folder(), current_app.extensions["settings"].base_url
     begin = signing_succession.after_loss if why == "lost_key" else signing_succession.after_restore
     successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
-    click.echo(f"the log goes on as {successor.code}; its key is made when it is first signed")
+    click.echo(f"started the successor log {successor.code}; its key is generated when it is first signed")
 
 
 @log.group()
@@ -101,7 +101,7 @@ def add_witness(line: str, title: str) -> None:
     """
     with begin_write() as now:
         new_witness = actions.name_witness(CLOCK_ACTOR, line.strip(), title.strip(), now)
-    click.echo(f"{new_witness.name} is a witness")
+    click.echo(f"registered {new_witness.name} as a witness")
 
 
 @witness.command("list")

@@ -64,7 +64,9 @@ def check_notice_holds() -> Iterator[Finding]:
         at = ended_at or gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, box_checked)
         if at is None or (notice_subject.released_at is not None and notice_subject.released_at < at):
             yield Finding(
-                GATES, f"notice {notice.code} let subject {notice_subject.subject_id} go before its time"
+                GATES,
+                f"notice {notice.code} released subject {notice_subject.subject_id} before the notice "
+                "period ended",
             )
     open_then = or_(
         Objection.state.in_(OPEN_STATES),
@@ -82,7 +84,9 @@ def check_notice_holds() -> Iterator[Finding]:
         )
     )
     for code, subject, objection in db.session.execute(released_despite_objection):
-        yield Finding(GATES, f"notice {code} let subject {subject} go over the open objection {objection}")
+        yield Finding(
+            GATES, f"notice {code} released subject {subject} despite the open objection {objection}"
+        )
 
 
 def check_actions_during_holds(
@@ -104,7 +108,7 @@ def check_actions_during_holds(
         for act, subject_kind, subject_id in db.session.execute(query.where(~was_released)):
             yield Finding(
                 GATES,
-                f"{subject_kind} {subject_id}: {act} was taken, though the {kind} in force had never let it go",
+                f"{subject_kind} {subject_id}: {act} was performed before its {kind} notice took effect",
             )
 
 
@@ -155,11 +159,14 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
             parts = _load_content_parts(session, log, entries[0].index, entries[-1].index)
             for entry in entries:
                 if merkle.leaf_hash(entry.entry) != entry.leaf:
-                    yield Finding(LOG, f"log {log.code}: entry {entry.index} is not what its leaf says")
+                    yield Finding(LOG, f"log {log.code}: entry {entry.index} does not match its leaf hash")
                 yield from _check_entry_content(log, entry, parts[entry.index])
             leaves += [entry.leaf for entry in entries]
         if gap or len(leaves) != log.size:
-            yield Finding(LOG, f"log {log.code}: {len(leaves)} entries, but its size is {log.size}, or a gap")
+            yield Finding(
+                LOG,
+                f"log {log.code}: entries are missing or misnumbered ({len(leaves)} stored, {log.size} expected)",
+            )
         yield from _check_merkle_tree(session, log, leaves)
 
 
@@ -182,7 +189,7 @@ def _check_merkle_tree(session: Session, log: Log, leaves: list[bytes]) -> Itera
         stored is None or tuple(stored) != computed
         for stored, computed in zip_longest(stored_nodes, _compute_merkle_nodes(leaves))
     ):
-        yield Finding(LOG, f"log {log.code}: the stored tree does not lead to the entries' root")
+        yield Finding(LOG, f"log {log.code}: the stored Merkle tree does not match the entries")
 
 
 def _compute_merkle_nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
@@ -212,28 +219,32 @@ def _check_entry_content(log: Log, entry: LogEntry, parts: Mapping[str, ContentP
     if fields["content"] != f"sha256:{hashlib.sha256(entry.manifest).hexdigest()}" or (
         entry.content != hashlib.sha256(entry.manifest).digest()
     ):
-        yield Finding(DISCLOSED, f"{where}: the manifest is not the one disclosed")
+        yield Finding(DISCLOSED, f"{where}: its manifest does not match the published hash")
     subject = (
         f"{entry.subject_kind}:{entry.subject_code}" if entry.subject_kind and entry.subject_code else None
     )
     columns = (entry.kind, subject, entry.supersedes)
     if columns != (fields["kind"], fields["subject"], fields["supersedes"]):
-        yield Finding(DISCLOSED, f"{where}: what is shown of it is not what was disclosed")
+        yield Finding(
+            DISCLOSED, f"{where}: its stored kind, subject or correction link differs from the published one"
+        )
     if entry.supersedes is not None and not 0 <= entry.supersedes < entry.index:
-        yield Finding(DISCLOSED, f"{where}: it corrects {entry.supersedes}, which does not stand before it")
+        yield Finding(
+            DISCLOSED, f"{where}: it corrects entry {entry.supersedes}, which is not an earlier entry"
+        )
     manifest_hashes = {part["name"]: part["hash"] for part in canonical_parts(entry)}
     if set(parts) != set(manifest_hashes):
-        yield Finding(DISCLOSED, f"{where}: its parts are not those listed")
+        yield Finding(DISCLOSED, f"{where}: its stored parts differ from its manifest")
     for name, part in parts.items():
         if (
             part.body is not None
             and part.salt is not None
             and part_hash(part.salt, part.body).hex() != manifest_hashes.get(name)
         ):
-            yield Finding(DISCLOSED, f"{where}: part {name} was changed")
+            yield Finding(DISCLOSED, f"{where}: part {name} was changed after publication")
     text = parts.get("text")
     if text is not None and text.body is not None and text.body.decode() != _rebuild_entry_message(entry):
-        yield Finding(DISCLOSED, f"{where}: its sentence is not the text disclosed")
+        yield Finding(DISCLOSED, f"{where}: its displayed text differs from the published text")
 
 
 def _rebuild_entry_message(entry: LogEntry) -> str | None:
@@ -265,7 +276,7 @@ def notices_logged() -> Iterator[Finding]:
         )
     )
     for code in db.session.scalars(query):
-        yield Finding(LOG, f"notice {code} has no entry of its own in the log")
+        yield Finding(LOG, f"notice {code} has no matching entry in the public log")
 
 
 def check_draws() -> Iterator[Finding]:
@@ -278,7 +289,7 @@ def check_draws() -> Iterator[Finding]:
         result = random_draw.draw(places, row.log_root, row.number or "")
         ranks = {code: rank for rank, code in enumerate(result.order, 1)}
         if result.seed != row.seed or ranks != {code: place.rank for code, place in places.items()}:
-            yield Finding(DISCLOSED, f"lot {row.code}: drawn again, it comes out differently")
+            yield Finding(DISCLOSED, f"random draw {row.code}: repeating it gives a different result")
 
 
 def outage() -> Iterator[Finding]:
@@ -286,8 +297,8 @@ def outage() -> Iterator[Finding]:
     if (ongoing_outage := current_outage()) is not None:
         yield Finding(
             "uptime",
-            f"the clockwork has got no home page since {ongoing_outage.starts_at}: "
-            "until it does, notices, votes and times to appeal do not end",
+            f"the scheduler has been unable to load the home page since {ongoing_outage.starts_at}; notice, "
+            "voting and appeal periods cannot end until it can",
         )
 
 

@@ -65,14 +65,17 @@ def money() -> Iterator[Finding]:
         contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
         if project.id in totals and not project.is_imported and sums["commit"] != project.approved.fen:
             yield Finding(
-                LEDGER, f"project {code}: {sums['commit']} fen were committed, not what was resolved"
+                LEDGER, f"project {code}: the {sums['commit']} fen committed differ from the approved amount"
             )
         if sums["pay"] - sums["reverse"] > contracted:
-            yield Finding(LEDGER, f"project {code}: payments pass what was contracted and added")
+            yield Finding(LEDGER, f"project {code}: payments exceed the contract amount plus supplements")
         if contracted > project.approved.fen + added + sums["contribute"]:
-            yield Finding(LEDGER, f"project {code}: contracts pass what was resolved")
+            yield Finding(
+                LEDGER,
+                f"project {code}: contracts exceed the approved amount plus supplements and contributions",
+            )
         if project.approved.fen + added > project.cap.fen:
-            yield Finding(LEDGER, f"project {code}: resolved and added pass the cap of its kind")
+            yield Finding(LEDGER, f"project {code}: the approved amount plus supplements exceeds its cap")
 
 
 def _sum_postings_by_project() -> defaultdict[int, defaultdict[str, int]]:
@@ -115,7 +118,7 @@ def plans() -> Iterator[Finding]:
         .join(Allocation, and_(Allocation.project_id == RoundProject.id, Allocation.funded))
     )
     for code in db.session.scalars(voted.where(RoundProject.cost != Project.approved)):
-        yield Finding(LEDGER, f"project {code}: what was approved is not what was resolved")
+        yield Finding(LEDGER, f"project {code}: the approved amount differs from the cost on the ballot")
     parts = func.coalesce(func.sum(Milestone.amount), 0)
     plan = (
         select(SubjectRow.code, Contract.amount, Contract.advance, parts)
@@ -126,14 +129,14 @@ def plans() -> Iterator[Finding]:
     )
     for code, amount, advance, planned in db.session.execute(plan):
         if advance.fen + _to_fen(planned) > amount.fen:
-            yield Finding(LEDGER, f"project {code}: its payment plan passes its contract")
+            yield Finding(LEDGER, f"project {code}: its payment plan exceeds the contract amount")
     invoice = (PaymentRequest.invoice_issuer, PaymentRequest.invoice_number)
     is_first_use = PaymentRequest.used_before.is_(False)
     duplicates = (
         select(*invoice).where(PaymentRequest.state.not_in(VOID_PAYMENTS), is_first_use).group_by(*invoice)
     )
     for issuer, number in db.session.execute(duplicates.having(func.count() > 1)):
-        yield Finding(LEDGER, f"invoice {number} of {issuer} was used before")
+        yield Finding(LEDGER, f"invoice {number} of {issuer} was used more than once")
 
 
 def paid_once() -> Iterator[Finding]:
@@ -156,18 +159,20 @@ def paid_once() -> Iterator[Finding]:
     ):
         where = f"project {code}: payment {number}"
         if state in ("released", "reversed") and _to_fen(fen) != amount.fen:
-            yield Finding(ONCE, f"{where} is not in the ledger as released: {_to_fen(fen)} fen were moved")
+            yield Finding(ONCE, f"{where}: the released amount differs from the {_to_fen(fen)} fen posted")
         elif state not in ("released", "reversed") and _to_fen(fen):
-            yield Finding(ONCE, f"{where}: {_to_fen(fen)} fen were moved without a released request")
+            yield Finding(ONCE, f"{where}: {_to_fen(fen)} fen were posted without a released request")
         if _to_fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
-            yield Finding(ONCE, f"{where} is {state}, and {_to_fen(reversed_fen)} fen were taken back")
+            yield Finding(
+                ONCE, f"{where} is {state}, but the ledger shows {_to_fen(reversed_fen)} fen reversed"
+            )
     has_request = exists().where(PaymentRequest.id == Posting.voucher_id)
     for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~has_request)):
-        yield Finding(ONCE, f"posting {number} paid without a released request")
+        yield Finding(ONCE, f"posting {number} is a payment without a released request")
     settled = exists().where(Settlement.project_id == Project.id)
     lost = select(SubjectRow.code).join(Project, Project.id == SubjectRow.id)
     for code in db.session.scalars(lost.where(Project.state.in_(SETTLED), ~settled)):
-        yield Finding(ONCE, f"project {code} is settled, but its final account is lost")
+        yield Finding(ONCE, f"project {code} is settled, but its final account is missing")
 
 
 def _select_posted_sum(*acts: str) -> Any:
@@ -197,7 +202,10 @@ def payments() -> Iterator[Finding]:
     )
     query = select(SubjectRow.code, row.number).join(SubjectRow, SubjectRow.id == row.project_id)
     for code, number in db.session.execute(query.where(same_person)):
-        yield Finding(PEOPLE, f"project {code}: payment {number} was not carried by three people")
+        yield Finding(
+            PEOPLE,
+            f"project {code}: payment {number} was not requested, verified and released by three people",
+        )
     has_confirmed_reversal = exists().where(
         Reversal.request_id == row.id,
         Reversal.confirmed.is_(True),
@@ -211,7 +219,10 @@ def payments() -> Iterator[Finding]:
         for code, number in db.session.execute(
             other.where(or_(person_column.is_(None), audited_person != person_column))
         ):
-            yield Finding(PEOPLE, f"project {code}: the journal names somebody else for {act} of {number}")
+            yield Finding(
+                PEOPLE,
+                f"project {code}: payment {number}: the audit trail names a different person for {act}",
+            )
 
 
 def work() -> Iterator[Finding]:
@@ -237,7 +248,8 @@ def work() -> Iterator[Finding]:
     )
     for code, number in db.session.execute(query.where(not_independent)):
         yield Finding(
-            PEOPLE, f"project {code}: milestone {number} was not done, inspected and verified by three people"
+            PEOPLE,
+            f"project {code}: milestone {number} was not delivered, inspected and verified by three people",
         )
     badly_signed = or_(
         and_(acceptance.confirmed_by.is_not(None), acceptance.cosigned_by.is_(None)),
@@ -260,7 +272,10 @@ def waits() -> Iterator[Finding]:
     query = select(ProjectTask, SubjectRow.code).join(SubjectRow, SubjectRow.id == ProjectTask.project_id)
     for wait, code in db.session.execute(query.where(ProjectTask.met_at.is_(None))):
         if wait.what not in WAITS or wait.holder not in HOLDERS:
-            yield Finding(STUCK, f"project {code} waits for {wait.what} of {wait.holder}: nobody knows them")
+            yield Finding(
+                STUCK,
+                f"project {code}: the open task {wait.what} for {wait.holder} has an unknown kind or role",
+            )
     weights = (
         select(SubjectRow.code, func.sum(Milestone.weight))
         .join(Contract, Contract.project_id == SubjectRow.id)
@@ -272,7 +287,7 @@ def waits() -> Iterator[Finding]:
         if total_weight != 100:
             yield Finding(
                 STUCK,
-                f"project {code}: the weights of its milestones make {total_weight} %: never done",
+                f"project {code}: its milestone weights add up to {total_weight}% instead of 100%",
             )
 
 

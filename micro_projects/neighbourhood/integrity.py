@@ -37,7 +37,7 @@ def solved_by_reporter() -> Iterator[Finding]:
     query = select(ServiceRequest).where(ServiceRequest.state.in_(("solved", "closed")), ~confirmed)
     for service_request in db.session.scalars(query):
         yield Finding(
-            CHECK, f"matter {service_request.code}: counts as solved, but who reported it did not say so"
+            CHECK, f"service request {service_request.code} is marked as solved, but no reporter confirmed it"
         )
 
 

@@ -12,16 +12,13 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 
 UNFOUNDED = "there is no district yet: run micro-projects found FILE.xlsx, or open /start"
-HOLIDAYS_MISSING = (
-    "the calendar lacks the holidays of {year}: periods run through them. Paste the State Council's notice, due in "
-    "November of the year before, at /people/holidays, or run micro-projects calendar import FILE"
-)
+HOLIDAYS_MISSING = "the calendar lacks the holidays of {year}, so deadlines count them as working days"
 LAST_ADMINISTRATOR = (
     "from {day} the district has no administrator: register a new term or a successor at /people"
 )
 NO_ADMINISTRATOR = (
-    "the district has no administrator: appoint one with micro-projects people import FILE. Name the former one by "
-    "identity number or telephone, without the account, which they keep; or anybody with a new account"
+    "the district has no administrator: appoint one with micro-projects people import FILE. To reappoint "
+    "someone, give their identity or phone number and leave the account column empty"
 )
 
 

@@ -141,11 +141,13 @@ def say_restored(app: Flask, begun: Log | None) -> None:
     if is_rehearsal(app.extensions["clock"]):
         click.echo("this is a rehearsal: its clock was moved, and its data cannot be used in production")
     if begun:
-        click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
+        click.echo(
+            f"the backup lacks entries that were already signed: the new log {begun.code} records what is missing"
+        )
     if channels := ", ".join(sorted(app.extensions["settings"].channels)):
         click.echo(
-            f"once it is served, residents get real messages ({channels}). "
-            "Only a trial? docs/admin/backup-and-restore.md"
+            f"once the server starts, residents get real messages ({channels}). For a trial restore, see "
+            "docs/admin/backup-and-restore.md"
         )
 
 
@@ -153,7 +155,8 @@ def say_lost() -> bool:
     """Print how many referenced files are missing; return True if some are and the storage looks never used."""
     if lost := queries.lost():
         click.echo(
-            f"{len(lost)} of the files that the database names are missing; doctor names them", err=True
+            f"{len(lost)} of the files recorded in the database are missing; micro-projects doctor lists them",
+            err=True,
         )
     store = storage.store()  # a local store retains the subdirectories of deleted files
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
@@ -163,9 +166,9 @@ def say_newer(folder: Path) -> None:
     """Warn about stored files unknown to the backup in `folder`, which the scheduler would delete."""
     if newer := queries.find_orphaned_tokens() - set(Folder(folder / "files").tokens()):
         click.echo(
-            f"{len(newer)} stored files are not in this back-up, and the clock will remove them. Before you serve: "
-            "is there a newer back-up, or is MICRO_PROJECTS_STORAGE_URL that of a running district? "
-            "Else keep a copy: micro-projects files copy",
+            f"{len(newer)} stored files are not in this backup, and the scheduler will delete them. Before "
+            "starting the server, look for a newer backup and check that no running district uses this "
+            "MICRO_PROJECTS_STORAGE_URL. To keep the files, run micro-projects files copy",
             err=True,
         )
 
@@ -176,7 +179,7 @@ def say_damaged(store: Store) -> None:
         with suppress(FileNotFoundError):  # lost, or uploaded after the copy
             if sha256(store.read(token, part)).digest() != expected_hash:
                 click.echo(
-                    f"the file {token}/{part} is damaged; an older back-up may have it whole", err=True
+                    f"the file {token}/{part} is damaged; an older backup may have an intact copy", err=True
                 )
 
 
@@ -211,9 +214,7 @@ def _choose_intact_copy(engine: Engine, token: str, name: str, new: bytes, old: 
     """
     if new == old or _should_replace_copy(engine, token, new, old):
         return new
-    click.echo(
-        f"{token}/{name} may be damaged: it differs from the one that is there, which is kept", err=True
-    )
+    click.echo(f"{token}/{name} may be damaged: it differs from the existing copy, which is kept", err=True)
     return old
 
 

@@ -1,6 +1,6 @@
 """``micro-projects doctor``: check the settings, schema, disks, clock and data invariants.
 
-Each package lists its checks in ``checks.CHECKS``: functions without arguments that yield findings. They never
+Each package lists its checks in ``integrity.CHECKS``: functions without arguments that yield findings. They never
 repair anything, because corrections must be made publicly.
 """
 
@@ -50,7 +50,9 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
             if is_unavailable(error):
                 raise
             message = " ".join(f"{type(error).__name__} {error}".split())
-            findings.append(Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {message}"))
+            findings.append(
+                Finding("unchecked", f"{check.__module__}.{check.__name__} could not finish: {message}")
+            )
         db.session.rollback()
     return findings
 
@@ -80,11 +82,9 @@ def _check_installation(app: Flask) -> Iterator[Finding]:
         settings.production
         and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT
     ):
-        yield Finding("clock", "the program's clock is not the machine's")
+        yield Finding("clock", "the application's clock differs from the system clock")
     if (jump := measure_clock_jump(app)) is not None:
-        yield Finding(
-            "clock", f"the machine's clock leapt by {jump}; nothing is done: see micro-projects clock"
-        )
+        yield Finding("clock", f"the system clock jumped by {jump}, so the site is read-only")
     for key in sorted(settings.keys.glob("**/*")):
         if not os.access(key, os.R_OK, effective_ids=True):
             yield Finding("keys", f"this account may not read {key}; was a command run with sudo?")

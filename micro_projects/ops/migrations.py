@@ -132,7 +132,7 @@ def _load_previous_trigger(name: str) -> Trigger:
                 for dialect in ("sqlite", "postgresql")
             }
             return Trigger(name, table, statements["sqlite"], statements["postgresql"])
-    raise LookupError(f"no migration makes the guard {name}")
+    raise LookupError(f"the trigger {name} is not created by any migration")
 
 
 def write(connection: Connection, slug: str) -> Path:

@@ -57,8 +57,9 @@ def _check_not_moved(database: str | None) -> Iterator[str]:
     """Yield an error message if this SQLite database is being, or was, moved to PostgreSQL."""
     if sqlite.is_closed(database):
         yield (
-            "the district was moved from here to PostgreSQL: give the address it was moved to. "
-            f"If nothing was done there yet and it is to stay here, remove {sqlite.moved_mark(database)}"
+            "this database was moved to PostgreSQL: set MICRO_PROJECTS_DATABASE_URL to the new address. To "
+            "undo the move, provided nothing has been written there yet, remove "
+            f"{sqlite.moved_mark(database)}"
         )
 
 

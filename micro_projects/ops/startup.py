@@ -139,7 +139,7 @@ def guard_pages(app: Flask) -> None:
         try:
             check_key_once()
         except WrongSetting:
-            return "people-1.key does not open the personal data; see micro-projects doctor"
+            return "people-1.key cannot decrypt the personal data; see micro-projects doctor"
         try:
             resume_rehearsal()
         except WrongSetting as error:

@@ -39,7 +39,7 @@ def load_communities() -> Mapping[str, Place]:
             rows = session.scalars(query.execution_options(fills_process_cache=True))
             communities = {place.code: place for place in rows}
     except SQLAlchemyError:
-        log.warning("could not refresh the menu's list of communities")
+        log.warning("could not refresh the menu's list of communities; check the database")
     current_app.extensions[_CACHE] = (time.monotonic() + CACHE_SECONDS, communities)
     return communities
 

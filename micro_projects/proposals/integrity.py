@@ -48,7 +48,9 @@ def seconds() -> Iterator[Finding]:
     rows = select(func.count()).where(Second.proposal_id == Proposal.id).correlate(Proposal).scalar_subquery()
     query = select(SubjectRow.code, Proposal.seconds, rows).join(SubjectRow, SubjectRow.id == Proposal.id)
     for code, stored_count, actual_count in db.session.execute(query.where(Proposal.seconds != rows)):
-        yield Finding(SECONDS, f"proposal {code} shows {stored_count} seconds, {actual_count} were given")
+        yield Finding(
+            SECONDS, f"proposal {code} shows {stored_count} supporters, but {actual_count} are recorded"
+        )
 
 
 def gates() -> Iterator[Finding]:
@@ -65,7 +67,7 @@ def versions() -> Iterator[Finding]:
     query = select(ProposalVersion, SubjectRow.code)
     for row, code in db.session.execute(query.join(SubjectRow, SubjectRow.id == ProposalVersion.proposal_id)):
         if queries.text_of(row).hash() != row.text_hash:
-            yield Finding(TEXT, f"proposal {code}: the text of version {row.number} is not the one hashed")
+            yield Finding(TEXT, f"proposal {code}: the text of version {row.number} does not match its hash")
 
 
 def texts() -> Iterator[Finding]:
@@ -95,7 +97,7 @@ def texts() -> Iterator[Finding]:
         )
         for code, current_hash, disclosed_hash in db.session.execute(query):
             if current_hash != disclosed_hash:
-                yield Finding(TEXT, f"proposal {code}: its text is not the one {kind} disclosed")
+                yield Finding(TEXT, f"proposal {code}: its text differs from the text in its {kind} notice")
 
 
 def disclosed() -> Iterator[Finding]:
@@ -114,7 +116,7 @@ def disclosed() -> Iterator[Finding]:
             proposal = item.get("proposal") or item.get("code")
             stored_hash = disclosed_hashes.get((code, proposal))
             if stored_hash is not None and item.get("text_hash") != stored_hash.hex():
-                yield Finding(TEXT, f"proposal {proposal}: notice {code} disclosed another text")
+                yield Finding(TEXT, f"proposal {proposal}: notice {code} published a different text")
     current_hashes = {
         row[0]: row[1]
         for row in db.session.execute(
@@ -128,7 +130,7 @@ def disclosed() -> Iterator[Finding]:
     }
     for code, facts in _iter_log_facts("proposal.approved"):
         if code not in current_hashes or facts["text_hash"] != current_hashes[code].hex():
-            yield Finding(TEXT, f"proposal {code}: another text was approved")
+            yield Finding(TEXT, f"proposal {code}: its text differs from the approved text")
 
 
 def _iter_log_facts(*kinds: str) -> Iterator[tuple[str, Any]]:
@@ -156,7 +158,7 @@ def check_explicit_decisions() -> Iterator[Finding]:
         )
         query = select(SubjectRow.code).join(Proposal, Proposal.id == SubjectRow.id)
         for code in db.session.scalars(query.where(Proposal.state == state, ~decided)):
-            yield Finding(SILENCE, f"proposal {code} is {state}, but nobody decided so")
+            yield Finding(SILENCE, f"proposal {code} is {state}, but no such decision is recorded")
 
 
 def similar_terms() -> Iterator[Finding]:
@@ -174,9 +176,7 @@ def similar_terms() -> Iterator[Finding]:
     )
     for code, key, title, problem in db.session.execute(query):
         if stored_terms.get(key, set()) != set(similar_rules.weights(title, problem)):
-            yield Finding(
-                SIMILAR, f"proposal {code} is not found by its words: run `micro-projects index-similar`"
-            )
+            yield Finding(SIMILAR, f"proposal {code}: its entry in the similar-proposal index is out of date")
 
 
 def listed() -> Iterator[Finding]:
@@ -188,7 +188,7 @@ def listed() -> Iterator[Finding]:
         }  # skip zero counts
         stale_cycle_ids |= {row.cycle_id for row in stored_rows ^ set(db.session.execute(query))}
     for code in db.session.scalars(select(SubjectRow.code).where(SubjectRow.id.in_(stale_cycle_ids))):
-        yield Finding(LISTED, f"cycle {code}: its list of proposals is not what was submitted")
+        yield Finding(LISTED, f"cycle {code}: its proposal list differs from the submitted proposals")
 
 
 CHECKS = (seconds, gates, versions, texts, disclosed, check_explicit_decisions, similar_terms, listed)

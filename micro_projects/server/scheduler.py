@@ -56,12 +56,12 @@ DESTROYING = (
 )
 """Jobs that delete or replace files based on the database. They wait while it may be foreign or an older copy."""
 WAITS = (
-    "%s is due and waits: the database has no district, or its log is not known to go on from what was signed; "
-    "see micro-projects doctor"
+    "job %s is postponed because it deletes data: the database has no district, or its log may not match "
+    "the last signed checkpoint; see micro-projects doctor"
 )
 LEAPT = (
-    "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
-    "or somebody who compared it says that it is right now: micro-projects clock --right"
+    "the system clock jumped by %s seconds; the site is read-only and no jobs run. Correct the clock or, "
+    "if it is right, run micro-projects clock --right"
 )
 Pending = list[tuple[Due, Job]]
 Read = dict[Callable[[datetime], object], object]
@@ -102,7 +102,7 @@ class ClockCheckedWork:
         try:
             self.work()
         except Exception:
-            log.exception("a tick failed; the next one tries again")
+            log.exception("a scheduler pass failed; the next pass retries")
 
 
 def run(beat: Callable[[], None], seconds: float, stop: Event) -> None:
@@ -376,13 +376,13 @@ def _run_item(job: Job, due: Due) -> bool:
             _claim_item(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
             job.run(due, at, *prepared)
     except Refused as refused:
-        log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
+        log.info("job %s for %s is postponed: %s", job.name, due.key, refused.refusal.code)
         return False
     except _AlreadyClaimed:
-        log.info("done by another process: %s %s", job.name, due.key)
+        log.info("job %s for %s was done by another process", job.name, due.key)
         return False
     except Exception:
-        log.exception("due work failed: %s %s", job.name, due.key)
+        log.exception("job %s failed for %s; it will be retried", job.name, due.key)
         return False
     return True
 

@@ -125,7 +125,9 @@ def _run_and_exit(work: Callable[[], None]) -> NoReturn:
     except SystemExit as exit_request:
         code = int(exit_request.code or 0)
     except BaseException:
-        logging.getLogger(__name__).exception("a child process failed")
+        logging.getLogger(__name__).exception(
+            "a child process failed, so the server is stopping; fix the error below and restart"
+        )
     finally:
         sys.stdout.flush()
         os._exit(code)

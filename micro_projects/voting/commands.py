@@ -47,7 +47,8 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
         for existing in queries.imported(place.id):
             if existing.frozen_hash.hex() == file_count.file.digest:
                 click.echo(
-                    f"This file is here already, as {existing.code}; it becomes another round.", err=True
+                    f"This file was already imported as {existing.code}; importing it again as a new round.",
+                    err=True,
                 )
         for note in file_count.notes:
             click.echo(note.say(), err=True)
@@ -58,7 +59,7 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             # Computed before the write transaction, so that it blocks no other writer.
             prepared = actions.prepare_import(file_count, lambda done, of: bar.update(done - bar.pos))
-        label, length = "Ballots stored; seen when all are", file_count.count.data.cast
+        label, length = "Saving ballots (they appear together)", file_count.count.data.cast
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             round_ = batches.import_round(
                 by, place, file_count, prepared, lambda done, of: bar.update(done - bar.pos)

@@ -65,7 +65,7 @@ def texts() -> Iterator[Finding]:
         )
     )
     for code in db.session.scalars(query):
-        yield Finding(TEXT, f"proposal {code}: another text stood on the ballot")
+        yield Finding(TEXT, f"proposal {code}: its text differs from the text on the ballot")
 
 
 # Invariant 4: one voter, one ballot
@@ -83,19 +83,25 @@ def one_ballot() -> Iterator[Finding]:
         if round_.imported:
             if round_.ballots != record_counts[round_.id]:
                 yield Finding(
-                    ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {record_counts[round_.id]} records"
+                    ONE_BALLOT,
+                    f"round {code}: {round_.ballots} ballots were counted, but "
+                    f"{record_counts[round_.id]} anonymous ballots are stored",
                 )
             continue
         if voter_counts[round_.id] != round_.roll_size:
             yield Finding(
-                ONE_BALLOT, f"round {code}: {voter_counts[round_.id]} voters, frozen were {round_.roll_size}"
+                ONE_BALLOT,
+                f"round {code}: its roll has {voter_counts[round_.id]} voters, but had "
+                f"{round_.roll_size} when it was frozen",
             )
         if round_.opened_at is not None and round_.ballots != record_counts[round_.id]:
             yield Finding(
-                ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {record_counts[round_.id]} records"
+                ONE_BALLOT,
+                f"round {code}: {round_.ballots} ballots were counted, but {record_counts[round_.id]} "
+                "anonymous ballots are stored",
             )
         if round_.mark_root is not None and _compute_mark_root(round_) != round_.mark_root:
-            yield Finding(ONE_BALLOT, f"round {code}: its marks are not those fixed at closing")
+            yield Finding(ONE_BALLOT, f"round {code}: the record of who voted changed after closing")
     duplicates = (
         select(SubjectRow.code, RollEntry.person_id)
         .join(RoundVoter, RoundVoter.round_id == SubjectRow.id)
@@ -105,7 +111,7 @@ def one_ballot() -> Iterator[Finding]:
         .having(func.count() > 1)
     )
     for code, person in db.session.execute(duplicates):
-        yield Finding(ONE_BALLOT, f"round {code}: person {person} stands on its roll twice")
+        yield Finding(ONE_BALLOT, f"round {code}: person {person} is on its roll twice")
 
 
 def _compute_mark_root(round_: Round) -> bytes:
@@ -151,16 +157,18 @@ def recount() -> Iterator[Finding]:
                 or line.tally.votes != raw_votes[name]
                 or raw_votes[name] != result.votes[name]
             ):
-                yield Finding(RECOUNT, f"round {code}: the votes of {name} are not what its records say")
+                yield Finding(RECOUNT, f"round {code}: the votes of {name} differ from the recount")
             elif line.tally.score != str(result.scores[name]):
-                yield Finding(RECOUNT, f"round {code}: the score of {name} is not what its records say")
+                yield Finding(RECOUNT, f"round {code}: the score of {name} differs from the recount")
             if line.allocation is None or line.allocation.funded != (name in result.winners):
-                yield Finding(RECOUNT, f"round {code}: {name} is not funded as the rule says")
+                yield Finding(
+                    RECOUNT, f"round {code}: the funding decision for {name} differs from the recount"
+                )
         for facts in published.get(round_.id, ()):
             if facts["result"]["votes"] != dict(result.votes) or set(facts["result"]["winners"]) != set(
                 result.winners
             ):
-                yield Finding(RECOUNT, f"round {code}: another result was published")
+                yield Finding(RECOUNT, f"round {code}: the published result differs from the recount")
 
 
 def _load_published_results() -> dict[int, list[Any]]:
@@ -203,9 +211,11 @@ def roots() -> Iterator[Finding]:
         if None in stored_roots or (
             facts is not None and stored_roots != (facts.get("mark_root"), facts.get("sealed_root"))
         ):
-            yield Finding(RECOUNT, f"round {code}: its roots are not those in the log")
+            yield Finding(RECOUNT, f"round {code}: its Merkle roots differ from those in the public log")
         elif at is None or at > round_.opened_at:
-            yield Finding(RECOUNT, f"round {code}: opened before its roots stood in the log")
+            yield Finding(
+                RECOUNT, f"round {code}: ballots were decrypted before their Merkle roots were published"
+            )
 
 
 # Invariant 6: ballot secrecy
@@ -219,12 +229,17 @@ def keys() -> Iterator[Finding]:
     for round_, code in _list_rounds():
         if sealed_counts[round_.id] and _is_done_with_sealed_ballots(round_):
             yield Finding(
-                SECRECY, f"round {code}: {sealed_counts[round_.id]} sealed ballots are kept after opening"
+                SECRECY,
+                f"round {code}: {sealed_counts[round_.id]} encrypted ballots should have been deleted",
             )
         if round_.key_destroyed_at is not None and round_keys.has_private_key(code):
-            yield Finding(SECRECY, f"round {code}: its private key was destroyed, yet it is there")
+            yield Finding(
+                SECRECY, f"round {code}: its private key is recorded as destroyed, but still exists"
+            )
         if round_.state in rules.RUNNING and round_keys.is_lost(round_):
-            yield Finding("keys", f"round {code}: the key of its ballots is not there; it can only be voided")
+            yield Finding(
+                "keys", f"round {code}: its ballot key is missing; without it the round can only be voided"
+            )
 
 
 def _is_done_with_sealed_ballots(round_: Round) -> bool:
@@ -243,13 +258,16 @@ def check_ballot_secrecy() -> Iterator[Finding]:
     """
     for label, query in _iter_leak_queries():
         for row_id in db.session.scalars(query):
-            yield Finding(SECRECY, f"{label} {row_id} says something of a ballot")
+            yield Finding(SECRECY, f"{label} {row_id} may reveal a ballot")
     for round_id, content in db.session.execute(
         select(CastVoteRecord.round_id, CastVoteRecord.content).distinct()
     ):
         record = canonical.load(content.encode())
         if not isinstance(record, dict) or set(record) - IN_A_RECORD:
-            yield Finding(SECRECY, f"round {round_id}: a cast-vote record says more than its choices")
+            yield Finding(
+                SECRECY,
+                f"round {round_id}: an anonymous ballot has fields other than choices, points and receipt",
+            )
 
 
 _CHOICES = '"choices":'
@@ -259,16 +277,16 @@ _CHOICES = '"choices":'
 def _iter_leak_queries() -> Iterator[tuple[str, Select[Any]]]:
     """Yield (label, query) pairs that find audit entries, notifications and log entries that could reveal a ballot."""
     yield (
-        "journal row",
+        "audit entry",
         select(AuditEntry.id).where(
             AuditEntry.act.like("ballot.%"), AuditEntry.act.not_in(OF_GROUPS), AuditEntry.facts != "{}"
         ),
     )
     yield (
-        "journal row",
+        "audit entry",
         select(AuditEntry.id).where(AuditEntry.facts.contains(_CHOICES)),
     )
-    yield "letter", select(Notification.id).where(Notification.facts.contains(_CHOICES))
+    yield "notification", select(Notification.id).where(Notification.facts.contains(_CHOICES))
     yield "log entry", select(LogEntry.index).where(LogEntry.kind.like("ballot%"))
 
 

@@ -218,7 +218,9 @@ def init(app: Flask) -> None:
     @app.errorhandler(InvalidTag)
     def other_key(error: InvalidTag) -> Any:
         """Log a decryption failure and render the error that says the personal data key is wrong."""
-        app.logger.exception("keys/people-1.key does not open this; see micro-projects doctor")
+        app.logger.exception(
+            "keys/people-1.key cannot decrypt the requested personal data; see micro-projects doctor"
+        )
         return render_refusal(_choose_refusal(error, OTHER_KEY))
 
     @app.errorhandler(Exception)

@@ -30,14 +30,14 @@ def test_misspelt_setting_logs_suggestion_and_is_ignored(tmp_path, caplog, typed
     home = {"MICRO_PROJECTS_HOME": str(tmp_path), "PORT": "8000", "LANG": "C"}
     assert from_environment(home | {typed: "never-shown"}) == from_environment(home)
     (message,) = caplog.messages
-    assert message.startswith(f"{typed} is no setting")
+    assert message.startswith(f"{typed} is not a setting")
     assert message.endswith(f"MICRO_PROJECTS_{meant}?" if meant else "docs/admin/settings.md")
     assert "never-shown" not in message
 
 
 def test_doctor_names_a_misspelt_setting(environment):
     done = CliRunner().invoke(cli, ["doctor"], env=environment | {"MICRO_PROJECTS_SINGER": "0"})
-    assert "settings: MICRO_PROJECTS_SINGER is no setting" in done.stdout
+    assert "settings: MICRO_PROJECTS_SINGER is not a setting" in done.stdout
 
 
 def test_empty_secret_key_file_is_regenerated(tmp_path):

@@ -104,7 +104,7 @@ def test_failed_move_leaves_source_writable_and_target_empty(inside: Flask, new:
 def test_dangling_references_abort_move_before_copying(inside: Flask, new: str) -> None:
     with closing(sqlite3.connect(db.engine.url.database)) as plain, plain:
         plain.execute("UPDATE roll_entry SET grid_id = 999999 WHERE id < 3")
-    message = "2 of the rows of roll_entry name a row of place that is not there"
+    message = "table roll_entry refers to missing rows of place in 2 of its rows"
     assert Finding("references", message) in doctor.examine(inside)
     with pytest.raises(Refused, check=lambda refused: refused.facts == {"what": message}):
         sqlite_to_postgresql.move(db.engine, new)
@@ -143,7 +143,7 @@ def test_move_command_reports_verification_and_next_step(environment: dict[str, 
     assert "MICRO_PROJECTS_DATABASE_URL" in again.output
     serving = run(["serve"])
     assert (serving.exit_code, len(serving.output.splitlines())) == (2, 1)
-    assert "moved from here" in serving.output
+    assert "this database was moved" in serving.output
 
 
 @pytest.mark.founded

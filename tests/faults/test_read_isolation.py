@@ -110,7 +110,9 @@ def test_doctor_reports_mismatched_signer_state_without_creating_files(works: Wo
     signing_keys.save_checkpoint(folder, code, signer_state)
     (folder / "log.lock").unlink()  # as in a copy; one made under sudo would keep the signer out
     before = sorted(folder.iterdir())
-    assert ["does not remember" in finding.what for finding in signing_integrity.signer()] == [True]
+    assert [
+        "saved checkpoint is missing or differs" in finding.what for finding in signing_integrity.signer()
+    ] == [True]
     assert sorted(folder.iterdir()) == before
 
 

@@ -322,7 +322,7 @@ def test_backup_refuses_database_already_moved_to_postgres(copy, environment, tm
     with sqlite.lock_for_move(db.engine.url.database):
         pass
     done = run(environment, "backup", tmp_path / "tonight")
-    assert (done.exit_code, "moved from here" in done.output) == (2, True)
+    assert (done.exit_code, "this database was moved" in done.output) == (2, True)
     assert not (tmp_path / "tonight").exists()
 
 

@@ -79,7 +79,7 @@ def test_doctor_and_init_work_on_additional_machine_without_data_folder(environm
         "MICRO_PROJECTS_SHARED": str(home),
         "MICRO_PROJECTS_HOME": str(tmp_path / "new"),
     }
-    assert "findings" in CliRunner().invoke(cli, ["doctor"], env=other_env).output
+    assert " finding" in CliRunner().invoke(cli, ["doctor"], env=other_env).output
     assert CliRunner().invoke(cli, ["init"], env=other_env).exit_code == 0
     assert (tmp_path / "new").is_dir()
 

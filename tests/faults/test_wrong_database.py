@@ -91,7 +91,7 @@ def test_older_database_deletes_no_files_or_keys_until_restore_is_confirmed(
         tick(app)
         tick(app)
         assert [path.exists() for path in held] == [True] * 3
-        warning_jobs = sorted(line.split()[0] for line in caplog.messages if "micro-projects doctor" in line)
+        warning_jobs = sorted(line.split()[1] for line in caplog.messages if "micro-projects doctor" in line)
         assert warning_jobs == ["files.sweep", "procurement.key", "secret_vote.key"], "each once"
         succession.after_restore(settings.keys, settings.base_url)
     with running_app(older, clock) as app:
@@ -118,7 +118,7 @@ def test_restoring_old_backup_keeps_newer_files_and_warns(
         tick(app)
     assert newer.exists()
     assert result.exit_code == 0, result.output
-    assert result.stderr.startswith("1 stored files are not in this back-up")
+    assert result.stderr.startswith("1 stored files are not in this backup")
 
 
 def test_trial_restore_without_signer_state_keeps_production_files(inside, settings, clock, tmp_path):

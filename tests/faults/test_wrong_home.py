@@ -90,7 +90,7 @@ def test_wsgi_app_returns_503_until_missing_key_is_marked_lost(mistyped):
 
 @pytest.mark.parametrize(
     ("url", "why"),
-    [("", "people-1.key does not open"), ("postgresql+psycopg://tests@/district?host={}", "the database")],
+    [("", "people-1.key cannot decrypt"), ("postgresql+psycopg://tests@/district?host={}", "the database")],
     ids=["another key", "no database"],
 )
 def test_wsgi_readyz_gives_plain_text_reason_when_not_ready(mistyped, tmp_path, url, why):

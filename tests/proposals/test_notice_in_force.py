@@ -152,7 +152,7 @@ def force_approval_and_check(year: VotingScenario, code: str) -> list[str]:
     return [finding.what.partition(": ")[2] for finding in integrity.gates()]
 
 
-EXPECTED_FINDINGS = ["proposal.approve was taken, though the D3 in force had never let it go"]
+EXPECTED_FINDINGS = ["proposal.approve was performed before its D3 notice took effect"]
 
 
 def test_doctor_reports_approval_based_on_voided_round_notice(year: VotingScenario) -> None:

@@ -137,7 +137,7 @@ def test_command_reports_clock_jump_and_accepts_confirmation(
     )  # it was eight hours later at the last tick
     result = run(register_commands(), ["clock"])
     assert result.exit_code == 1
-    assert "leapt by -28" in result.output
+    assert "jumped by -28" in result.output
     assert "clock --right" in result.output
     assert run(register_commands(), ["clock", "--right"]).exit_code == 0
     assert run(register_commands(), ["clock"]).exit_code == 0
@@ -185,4 +185,4 @@ def test_full_disk_does_not_stop_heartbeat(inside: Flask, home: Path) -> None:
 def test_failing_job_is_tried_once_per_tick(inside: Flask, caplog) -> None:
     inside.extensions["vault"] = Vault(bytes(32))
     tick(inside)
-    assert caplog.text.count("due work failed: roll.clues") == 1
+    assert caplog.text.count("job roll.clues failed") == 1

@@ -77,7 +77,7 @@ def test_running_server_follows_rehearsal_clock_and_runs_jobs_on_their_day(insid
     beat()
     assert not db.session.scalars(select(Outage)).all()
     assert f"演练日期：{day(clock.now(), lang='zh')}" in inside.test_client().get("/").text
-    assert "printed sheet" not in run("doctor").output
+    assert "printable sheet" not in run("doctor").output
 
 
 def test_open_outage_ends_before_clock_is_moved(inside, clock, run):
@@ -94,7 +94,7 @@ def test_open_outage_ends_before_clock_is_moved(inside, clock, run):
     [
         ([], {}, 2, "either"),
         (["--days", "-1"], {}, 2, "--days"),
-        (["--to", "soon"], {}, 2, "is no time"),
+        (["--to", "soon"], {}, 2, "is not a valid time"),
         (["--to", "2020-01-01"], {}, 1, "only moves forward"),
         (["--to", "2207-01-01"], {}, 1, "366 days"),
         (["--days", "1"], {}, 1, "can never be used in production"),

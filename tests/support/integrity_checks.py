@@ -8,7 +8,7 @@ from micro_projects import registry
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 
-SHORT_CUTS = ("without a motion of the council", "has no printed sheet", "lacks the holidays")
+SHORT_CUTS = ("without a motion of the council", "has no printable sheet", "lacks the holidays")
 """Expected findings for tests that skip sessions, printing or next year's calendar."""
 
 

@@ -171,7 +171,7 @@ def test_lost_key_is_reported_by_doctor_and_triggers_void_motion(voting, sees):
     voting.cast_many([[voting.codes[0]]] * 16)
     keys.destroy(voting.round.code)
     (finding,) = integrity.keys()
-    assert "is not there" in finding.what
+    assert "ballot key is missing" in finding.what
     assert (voting.close().state, automatic_void_ground(voting)) == ("reconciled", "key")
     assert "开票钥匙找不回来" in sees("resident01", f"/rounds/{voting.round.code}")
     assert "只能作废重投" in sees("moderator", "/desk")

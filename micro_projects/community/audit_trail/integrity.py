@@ -32,31 +32,39 @@ def transitions() -> Iterator[Finding]:
         for key, state in db.session.execute(select(columns.id, columns.state)):
             yield from _check_state_history(machine, key, state, moves.pop((machine.kind, key), []))
     for kind, key in moves:
-        yield Finding(TRANSITIONS, f"{kind} {key} is in the journal, but its row is gone")
+        yield Finding(TRANSITIONS, f"{kind} {key} is in the audit trail, but its row is missing")
 
 
 def _check_state_history(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator[Finding]:
     """Yield findings where one row's audited transitions break its state machine or do not end at `state`."""
     label = f"{machine.kind} {key}"
     if state not in machine.states:
-        yield Finding(STUCK, f"{label}: nothing leads out of {state!r}, the table does not know it")
+        yield Finding(STUCK, f"{label}: its state {state!r} is unknown, so it cannot move on")
         return
     first, reached = (moves[0][1], moves[-1][2]) if moves else (machine.start, machine.start)
     if first != machine.start:
-        yield Finding(TRANSITIONS, f"{label} began at {first}, not at {machine.start}")
+        yield Finding(TRANSITIONS, f"{label}: its audit trail starts at {first} instead of {machine.start}")
     if state != reached:
-        yield Finding(TRANSITIONS, f"{label} is {state}, but its journal ends at {reached}")
+        yield Finding(TRANSITIONS, f"{label} is {state}, but its audit trail ends at {reached}")
     for index, ((_, _, previous_target, _), (act, source, _, _)) in enumerate(pairwise(moves), 1):
         if source != previous_target:
             check = ONCE if act in {earlier_act for earlier_act, *_ in moves[:index]} else TRANSITIONS
-            yield Finding(check, f"{label}: {act} from {source} follows a step to {previous_target}")
+            yield Finding(
+                check,
+                f"{label}: {act} starts from {source}, but the previous transition ended at {previous_target}",
+            )
     steps = (*machine.steps, *machine.past)
     for act, source, target, person in moves:
         allowed = [step for step in steps if (step.act, step.source, step.target) == (act, source, target)]
         if not allowed:
-            yield Finding(TRANSITIONS, f"{label}: the table has no {act} from {source} to {target}")
+            yield Finding(
+                TRANSITIONS, f"{label}: {act} from {source} to {target} is not a permitted transition"
+            )
         elif person is None and machine.kind not in UNNAMED and not allowed[0].by & {CLOCK, "count"}:
-            yield Finding(CLOCKED, f"{label}: the clock took {act}, which is for {sorted(allowed[0].by)}")
+            yield Finding(
+                CLOCKED,
+                f"{label}: the scheduler performed {act}, which is reserved for {sorted(allowed[0].by)}",
+            )
 
 
 def _load_transitions() -> dict[tuple[str, int], list[Move]]:

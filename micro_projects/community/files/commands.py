@@ -31,11 +31,9 @@ def copy(source: str, target: str) -> None:
         raise WrongSetting(fault)
     recorded = queries.list_recorded_files()
     totals = storage_copy.copy(source_store, target_store)
-    click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: the same on both sides")
+    click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: copied and verified")
     storage_copy.verify_recorded_files(recorded, target_store)
-    click.echo(
-        f"{len(recorded)} of them are named by the database: there, with the hashes they were uploaded with"
-    )
+    click.echo(f"{len(recorded)} of them are recorded in the database, and match their upload hashes")
 
 
 COMMANDS = (files,)

@@ -159,5 +159,5 @@ def _build_environment() -> dict[str, str]:
 
 def _report_failure(reason: str) -> Refused:
     """Log a decoder failure and return the error to raise."""
-    _log.warning("the image decoder failed: %.300r", reason)
+    _log.warning("an upload was rejected because the image decoder failed: %.300r", reason)
     return Refused(rules.DECODER_FAILED)

@@ -17,7 +17,7 @@ def check_files_exist() -> Iterator[Finding]:
         yield Finding("files", fault)
         return
     for token in sorted(_exclude_destroyed(queries.lost())):
-        yield Finding("files", f"the database names the file {token}, which is not stored")
+        yield Finding("files", f"the file {token} is recorded in the database, but missing from storage")
 
 
 def _exclude_destroyed(tokens: set[str]) -> set[str]:
@@ -46,14 +46,14 @@ def check_file_hashes() -> Iterator[Finding]:
             stored_parts = store.parts(token)
             for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
                 if name not in stored_parts and _exclude_destroyed({token}):
-                    yield Finding("files", f"the file {token}/{name} is missing; a back-up may have it")
+                    yield Finding("files", f"the file {token}/{name} is missing")
             if part in stored_parts and hashlib.sha256(store.read(token, part)).digest() != sha256:
-                yield Finding("files", f"the file {token}/{part} is damaged; a back-up may have it whole")
+                yield Finding("files", f"the file {token}/{part} is damaged: it does not match its hash")
         except OSError as error:
             if _exclude_destroyed({token}):
                 yield Finding("files", f"the file {token}/{part} cannot be read: {error.strerror}")
             if fault := store.fault():
-                yield Finding("files", f"the other files were not read: {fault}")
+                yield Finding("files", f"the remaining files were not checked: {fault}")
                 return
 
 

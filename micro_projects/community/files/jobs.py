@@ -69,9 +69,9 @@ def _delete_files(orphans: Sequence[str]) -> None:
         for name in orphans:
             storage.discard_old(name)
     except OSError:
-        log.exception("stored files without a row stay until tomorrow")
+        log.exception("could not delete orphaned uploads; retrying tomorrow. Check the file storage")
     else:
-        log.info("%d stored files without a row removed", len(orphans))
+        log.info("deleted orphaned uploads: %d", len(orphans))
 
 
 def _get_orphan_cutoff() -> float:

@@ -15,7 +15,7 @@ def check_wecom_robots() -> Iterator[Finding]:
     """
     community_codes = {place.code for place in place_queries.communities()}
     for code in sorted(queries.robots().keys() - community_codes) if community_codes else ():
-        yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")
+        yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, but no community has that code")
 
 
 def check_channels() -> Iterator[Finding]:
@@ -23,9 +23,7 @@ def check_channels() -> Iterator[Finding]:
     for channel, state in sorted(health.list_states().items()):
         if state.failing_since:
             since = state.failing_since.isoformat(timespec="minutes")
-            yield Finding(
-                "channels", f"{channel} has been failing since {since}: {state.error_code}; see /delivery"
-            )
+            yield Finding("channels", f"{channel} has been failing since {since}: {state.error_code}")
 
 
 CHECKS = (check_wecom_robots, check_channels)

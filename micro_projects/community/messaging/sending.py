@@ -61,7 +61,7 @@ def run(app: Flask, stop: threading.Event) -> None:
                 receipts.check_receipts(app, channels)
                 stop.wait(EVERY)
         except Exception:
-            _log.exception("messages are not sent")
+            _log.exception("could not process the message queue; retrying shortly (see /delivery)")
             stop.wait(10 * EVERY)
 
 
@@ -180,7 +180,7 @@ def _send_message(channels: Mapping[str, Send], dispatch: _ClaimedMessage, secre
         ]
         return error.reword(re.sub("|".join(secret_patterns), "…", text, flags=re.IGNORECASE | re.ASCII))
     except Exception as unexpected:  # otherwise the results of the entire batch would be lost
-        _log.exception("message %s is not sent", dispatch.id)
+        _log.exception("sending message %s failed unexpectedly (see /delivery)", dispatch.id)
         return SendError(type(unexpected).__name__)
 
 

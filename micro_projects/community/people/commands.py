@@ -84,7 +84,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     renewal = import_comparison.compare_with_roll(place, parsed.lines)
     stop_at_faults(renewal.comparison.faults, questions)
     _print_notes([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
-    with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
+    with click.progressbar(length=1, label="Saving rows (they take effect together)", file=sys.stderr) as bar:
 
         def report_progress(done: int, of: int) -> None:
             """Advance the progress bar to `done` out of `of`."""
@@ -102,9 +102,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
         )
     remember_choices(WITH_HOME, choices, questions.layouts, place.code)
     comparison = prepared.renewal.comparison
-    gone_label = (
-        "left" if whole or not comparison.gone else "not in the file and kept (--whole takes them off)"
-    )
+    gone_label = "left" if whole or not comparison.gone else "not in the file and kept (--whole removes them)"
     counts = {
         "new": len(prepared.newcomers),
         "of them from another community": len(prepared.renewal.arrivals),
@@ -112,7 +110,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
         "moved": len(comparison.of(MOVED)),
         "corrected": len(comparison.corrected),
         "unchanged": comparison.same + len(comparison.older),
-        "with a telephone that was replaced since: the newer stays": prepared.renewal.outdated,
+        "with an outdated phone number in the file (the newer number is kept)": prepared.renewal.outdated,
         "under 18, left out": len(parsed.children),
     }
     click.echo("\n".join(f"{count} {label}" for label, count in counts.items() if count))
@@ -145,11 +143,13 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     require_own_key()
     lines, existing = _parse_staff_file(file, columns)
     if existing:
-        click.echo(f"{len(existing)} lines are there already", err=True)
+        click.echo(f"{len(existing)} rows were already imported", err=True)
     for name, (count, persons) in staff_import.namesakes(lines).items():
         taken_for = "one person" if persons == 1 else f"{persons} people"
         _print_notes(
-            [f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"]
+            [
+                f"{name}: {count} rows have no identity number, phone or account, and are treated as {taken_for}"
+            ]
         )
     accounts = queries.find_taken_logins([line.login for line in existing]) | {""}
     new_lines = [line for line in lines if line not in existing or line.login not in accounts]
@@ -219,7 +219,7 @@ def _import_staff_lines(
                 click.echo("\n".join([*heading, f"{login},{password}"]))
                 heading = []
             else:
-                click.echo(f"{login} is not made: that person has an account and keeps it", err=True)
+                click.echo(f"account {login} was not created: that person already has one", err=True)
     return person_ids
 
 
@@ -232,12 +232,12 @@ def print_slips(place: str, to: Path) -> None:
     area = place_queries.named(place, "")
     waiting = [official.person_id for official in activation_queries.officials(area.path, now())]
     if not waiting:
-        click.echo(f"everybody in office in {area.code} has an account", err=True)
+        click.echo(f"every role holder in {area.code} has an account", err=True)
         sys.exit(1)
     if len(waiting) > MOST_SLIPS:
         raise click.ClickException(
-            f"{len(waiting)} in office in {area.code} have no account, and a file takes {MOST_SLIPS}: "
-            f"name a place below it, or print them at /people/{area.code}/slips"
+            f"{len(waiting)} role holders in {area.code} have no account, but a file holds at most "
+            f"{MOST_SLIPS} slips: name a smaller area, or print them at /people/{area.code}/slips"
         )
     _print_slips(area, waiting, to)
 
@@ -269,10 +269,10 @@ def join_people(kept: str, double: str) -> None:
     """
     with begin_write() as at:
         round_codes = merge_actions.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
-    click.echo(f"{double} is {kept} now")
+    click.echo(f"merged {double} into {kept}")
     _print_notes(
         [
-            f"still twice on the frozen roll of {code}: tell its workers to give one ballot"
+            f"this person is still on the frozen roll of {code} twice: tell its workers to issue only one ballot"
             for code in round_codes
         ]
     )
@@ -294,7 +294,7 @@ def reset(login: str) -> None:
         else []
     )
     if account is None or not place_ids:
-        click.echo(f"no open account {login} with a role or on a roll", err=True)
+        click.echo(f"no active account {login} belongs to a role holder or a resident on a roll", err=True)
         sys.exit(2)
     password = _generate_password()
     new_hash = actions.hash_password(password)

@@ -32,8 +32,8 @@ ANYBODY = "count"
 BY_ANYBODY = frozenset({"objection", "matter", "partner", "need", "words_review", "forum_participant"})
 """Kinds for which "resident" means the person concerned, who need not be on the roll."""
 OTHER_KEY = (
-    "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
-    "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
+    "keys/people-1.key cannot decrypt the personal data in this database. Before serving or importing, put "
+    "the district's own key in its place (or mount MICRO_PROJECTS_SHARED) and restart"
 )
 KEY_LOST = "people_key_lost"
 """Marker file that an operator creates beside the keys directory to continue without the lost personal data key."""
@@ -86,7 +86,8 @@ def check_transition_roles() -> Iterator[Finding]:
         if not _has_role_for_step(terms[step.person], allowed_roles, step):
             yield Finding(
                 CHECK,
-                f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(allowed_roles)}",
+                f"{step.kind} {step.key}: {step.act} was performed by person {step.person}, who held none "
+                f"of the roles {sorted(allowed_roles)}",
             )
 
 
@@ -164,7 +165,10 @@ def one_person_each() -> Iterator[Finding]:
     for person_ids in merge_actions.doubles():
         kept_token, *doubles = (person.token for person in queries.persons(person_ids))
         commands = "; ".join(f"micro-projects people join {kept_token} {double}" for double in doubles)
-        yield Finding("one person", f"one human is registered {len(person_ids)} times: {commands}")
+        yield Finding(
+            "one person",
+            f"the same person is registered {len(person_ids)} times; to merge the records: {commands}",
+        )
 
 
 def own_key() -> Iterator[Finding]:
@@ -184,9 +188,9 @@ def require_own_key() -> None:
     db.session.rollback()
     if probe_results and not any(probe_results) and not (mark := settings.common / KEY_LOST).exists():
         raise WrongSetting(
-            f"people-1.key in {settings.keys} does not open the personal data in this database: give "
-            "MICRO_PROJECTS_HOME and MICRO_PROJECTS_SHARED as they were, or put the district's key in its place. "
-            f"If that is lost for good, make the empty file {mark}"
+            f"people-1.key in {settings.keys} cannot decrypt the personal data in this database: set "
+            "MICRO_PROJECTS_HOME and MICRO_PROJECTS_SHARED to their previous values, or put the district's "
+            f"key in its place. If the key is lost for good, create the empty file {mark}"
         )
 
 

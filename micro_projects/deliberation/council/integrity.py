@@ -76,7 +76,7 @@ def results() -> Iterator[Finding]:
     for motion, session, code, ruleset_json, yes, no, abstain in db.session.execute(query):
         label = f"motion {motion.number} of session {code}"
         if (motion.ayes, motion.noes, motion.abstentions) != (yes, no, abstain):
-            yield Finding(CHECK, f"{label}: its result does not count its votes")
+            yield Finding(CHECK, f"{label}: the declared totals differ from the recorded votes")
         needed = rules.yes_needed(motion.entitled or 0, session.majority_share)
         if ruleset_json and motion.needed != needed:
             needed = rules.yes_needed(
@@ -86,12 +86,12 @@ def results() -> Iterator[Finding]:
         if motion.needed != needed or (
             motion.state in ("carried", "lost") and carried != (motion.state == "carried")
         ):
-            yield Finding(CHECK, f"{label}: its result is not what the majority says")
+            yield Finding(CHECK, f"{label}: the result does not follow from the required majority")
         count = rules.head_count(
             motion.entitled or 0, motion.base or 0, session.quorum_share, third=session.third
         )
         if not count.met or count.base < rules.SMALLEST_BASE:
-            yield Finding(CHECK, f"{label}: voted without quorum")
+            yield Finding(CHECK, f"{label}: the vote was held without quorum")
 
 
 def _select_vote_count(table: Any, choice: str) -> Any:
@@ -151,7 +151,7 @@ def present() -> Iterator[Finding]:
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
     )
     for code, number in db.session.execute(query.where(~was_present)):
-        yield Finding(CHECK, f"motion {number} of session {code}: somebody voted who was not there")
+        yield Finding(CHECK, f"motion {number} of session {code}: an absent member's vote is counted")
 
 
 def head_counts() -> Iterator[Finding]:
@@ -165,7 +165,10 @@ def head_counts() -> Iterator[Finding]:
         )
         query = select(SubjectRow.code, Motion.number).join(SubjectRow, SubjectRow.id == Motion.session_id)
         for code, number in db.session.execute(query.where(Motion.declared_at.is_not(None), ~counted)):
-            yield Finding(CHECK, f"motion {number} of session {code}: no quorum at its {occasion}")
+            yield Finding(
+                CHECK,
+                f"motion {number} of session {code}: no quorum was recorded at the {occasion} of the vote",
+            )
     closed = exists().where(
         AuditEntry.subject_kind == CouncilSession.KIND,
         AuditEntry.subject_id == CouncilSession.id,
@@ -195,7 +198,7 @@ def check_decided_by_motion() -> Iterator[Finding]:
     )
     query = select(AuditEntry.act, AuditEntry.subject_kind, AuditEntry.subject_id)
     for act, kind, key in db.session.execute(query.where(AuditEntry.act.in_(BY_MOTION), ~decided)):
-        yield Finding(CHECK, f"{kind} {key}: {act} without a motion of the council")
+        yield Finding(CHECK, f"{kind} {key}: {act} was performed without a motion of the council")
 
 
 def secret_votes() -> Iterator[Finding]:
@@ -217,11 +220,15 @@ def secret_votes() -> Iterator[Finding]:
         label = f"motion {motion.number} of session {code}"
         voting = motion.state == "voting" and motion.form == "secret"
         if motion.declared_at is not None and (opened != marked or marked < vote_rules.SMALLEST_SECRET):
-            yield Finding(CHECK, f"{label}: {opened} ballots of {marked} who voted")
+            yield Finding(
+                CHECK,
+                f"{label}: {opened} secret ballots for {marked} voters; the numbers must be equal and at "
+                f"least {vote_rules.SMALLEST_SECRET}",
+            )
         if motion.declared_at is None and opened:
-            yield Finding(CHECK, f"{label}: ballots of a vote that was not declared")
+            yield Finding(CHECK, f"{label}: secret ballots were decrypted, but no result was declared")
         if (closed or running) and not voting:
-            yield Finding(CHECK, f"{label}: sealed votes are left of a vote that is over")
+            yield Finding(CHECK, f"{label}: encrypted votes are still stored although the vote has ended")
 
 
 def secret_by_right() -> Iterator[Finding]:
@@ -247,7 +254,9 @@ def secret_by_right() -> Iterator[Finding]:
     purposes = purposes.join(AgendaItem, AgendaItem.id == Motion.item_id).where(Motion.form == "secret")
     for code, number, kind, purpose in db.session.execute(purposes):
         if not vote_rules.may_be_secret(kind, purpose):
-            yield Finding(CHECK, f"motion {number} of session {code}: voted secretly, must be by name")
+            yield Finding(
+                CHECK, f"motion {number} of session {code}: the vote was secret, but must be by name"
+            )
 
 
 CHECKS = (

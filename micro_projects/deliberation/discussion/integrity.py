@@ -27,7 +27,7 @@ def prices() -> Iterator[Finding]:
     query = select(SubjectRow.code, Opinion.version).join(SubjectRow, SubjectRow.id == Opinion.proposal_id)
     for code, version in db.session.execute(query.where(Opinion.kind == "price", Opinion.price != total)):
         yield Finding(
-            PRICES, f"proposal {code}: the price of version {version} is not what its items come to"
+            PRICES, f"proposal {code}: the price of version {version} differs from the sum of its items"
         )
 
 
@@ -37,7 +37,9 @@ def conditions() -> Iterator[Finding]:
     for proposal, lines in zip(rows, condition_queries.load_conditions(rows).values(), strict=True):
         lacking = ", ".join(line.kind for line in lines if not line.met)
         if lacking:
-            yield Finding(CONDITIONS, f"proposal {proposal.code} is on a ballot without {lacking}")
+            yield Finding(
+                CONDITIONS, f"proposal {proposal.code} is on a ballot with unmet conditions: {lacking}"
+            )
 
 
 CHECKS = (prices, conditions)

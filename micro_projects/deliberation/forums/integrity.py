@@ -20,7 +20,7 @@ def check_feedback_complete() -> Iterator[Finding]:
     has_unanswered = exists().where(ForumPoint.forum_id == Forum.id, ForumPoint.outcome.is_(None))
     query = select(SubjectRow.code).join(Forum, Forum.id == SubjectRow.id)
     for code in db.session.scalars(query.where(Forum.state == "answered", has_unanswered)):
-        yield Finding(CHECK, f"forum {code} is answered, but not each of its points")
+        yield Finding(CHECK, f"forum {code} is marked as answered, but a point has no feedback")
 
 
 def check_capacity() -> Iterator[Finding]:
@@ -38,7 +38,7 @@ def check_capacity() -> Iterator[Finding]:
         .where(counts.c.n > Forum.places)
     )
     for code in db.session.scalars(query):
-        yield Finding(CHECK, f"forum {code}: more take part than it has places")
+        yield Finding(CHECK, f"forum {code} has more participants than places")
 
 
 def check_draw_results() -> Iterator[Finding]:
@@ -55,7 +55,7 @@ def check_draw_results() -> Iterator[Finding]:
             if participant.row.at == forum.drawn_at
         }
         if first_invited != set(picked.chosen):
-            yield Finding(CHECK, f"forum {code}: others were asked than the lot drew")
+            yield Finding(CHECK, f"forum {code}: the people invited differ from those drawn")
 
 
 CHECKS = (check_feedback_complete, check_capacity, check_draw_results)

@@ -21,7 +21,7 @@ def hidden_by_decision() -> Iterator[Finding]:
     )
     query = select(ModerationReview.token).where(ModerationReview.state.in_(HIDING), ~decided)
     for token in db.session.scalars(query):
-        yield Finding(CHECK, f"review {token}: words are hidden without a decision")
+        yield Finding(CHECK, f"moderation review {token}: content is hidden without a decision")
 
 
 def check_impartial_decisions() -> Iterator[Finding]:
@@ -35,7 +35,7 @@ def check_impartial_decisions() -> Iterator[Finding]:
         .where(or_(ModerationDecision.by_id == ModerationReview.author_id, reported))
     )
     for token in db.session.scalars(query):
-        yield Finding(CHECK, f"review {token}: decided by somebody who had to stand aside")
+        yield Finding(CHECK, f"moderation review {token} was decided by the author or a reporter")
 
 
 CHECKS = (hidden_by_decision, check_impartial_decisions)

@@ -44,7 +44,10 @@ def counters() -> Iterator[Finding]:
         for code, statement in db.session.execute(query):
             expected = tuple(answer_counts.get((statement.id, value), 0) for value in (1, -1, 0))
             if (statement.agree, statement.disagree, statement.passed) != expected:
-                yield Finding(CHECK, f"statement {statement.number} of {code} does not count its answers")
+                yield Finding(
+                    CHECK,
+                    f"survey {code}: the totals of statement {statement.number} differ from its answers",
+                )
 
 
 def links() -> Iterator[Finding]:
@@ -59,13 +62,13 @@ def links() -> Iterator[Finding]:
             .where(Conversation.state == "closed", ~BEING_CUT)
         )
         for code in db.session.scalars(query.distinct()):
-            yield Finding(CHECK, f"{code} is closed and still knows who answered")
+            yield Finding(CHECK, f"survey {code} is closed, but still linked to its participants")
     count = select(func.count()).where(Participant.conversation_id == Conversation.id)
     open_ = select(SubjectRow.code).join(Conversation, Conversation.id == SubjectRow.id)
     open_ = open_.where(Conversation.state == "open")
     wrong = open_.where(Conversation.participants != count.correlate(Conversation).scalar_subquery())
     for code in db.session.scalars(wrong):
-        yield Finding(CHECK, f"{code} does not count who takes part")
+        yield Finding(CHECK, f"survey {code}: its participant count differs from its participants")
 
 
 def results_again() -> Iterator[Finding]:
@@ -82,11 +85,11 @@ def results_again() -> Iterator[Finding]:
     for row, code, version in db.session.execute(query).all():
         answers, stored = group_queries.load_closed_answers(row.conversation_id), results.read(row.content)
         if row.version != version:
-            yield Finding(CHECK, f"the result of {code} is not of its last answers")
+            yield Finding(CHECK, f"survey {code}: its result was not computed from the final answers")
         elif tuple(answers.numbers) == stored.numbers:
             recomputed, _ = results.compute_result(answers.matrix, answers.numbers)
             if results.serialise(recomputed) != row.content:
-                yield Finding(CHECK, f"the groups of {code} do not come out again")
+                yield Finding(CHECK, f"survey {code}: recomputing gives different opinion groups")
 
 
 def ranks() -> Iterator[Finding]:
@@ -97,7 +100,7 @@ def ranks() -> Iterator[Finding]:
     for argument, agree, disagree in db.session.execute(query).all():
         total = totals(argument.proposal_id).get(argument.id, Marks())
         if (agree, disagree) != (total.right, total.wrong):
-            yield Finding(CHECK, f"argument {argument.id} does not count its marks")
+            yield Finding(CHECK, f"argument {argument.id}: its totals differ from its ratings")
 
 
 CHECKS = (counters, links, results_again, ranks)

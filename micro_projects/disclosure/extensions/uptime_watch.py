@@ -39,7 +39,7 @@ class Watch:
             with self._app.app_context(), begin_write() as now:
                 uptime_actions.beat(CLOCK_ACTOR, served, now)
         except Exception:
-            log.exception("could not note whether pages are served")
+            log.exception("could not record the uptime check; retrying shortly. Check the database")
 
 
 def is_served(port: int) -> bool:

@@ -36,7 +36,7 @@ def missing() -> Iterator[Finding]:
     for code in db.session.scalars(
         select(Notice.code).where(signed, pdf_count < len(FORMS)).order_by(Notice.id)
     ):
-        yield Finding(SHEETS, f"notice {code} has no printed sheet; nobody can report it posted")
+        yield Finding(SHEETS, f"notice {code} has no printable sheet, so its posting cannot be confirmed")
 
 
 def unchanged() -> Iterator[Finding]:
@@ -49,7 +49,7 @@ def unchanged() -> Iterator[Finding]:
     )
     for code, form, digest, pdf in db.session.execute(query):
         if pdf is not None and hashlib.sha256(pdf).digest() != digest:
-            yield Finding(SHEETS, f"notice {code}: the sheet {form} is not what was hashed")
+            yield Finding(SHEETS, f"notice {code}: its printable sheet {form} does not match its hash")
 
 
 CHECKS = (missing, unchanged)

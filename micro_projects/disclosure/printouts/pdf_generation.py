@@ -79,7 +79,7 @@ def _generate_pdfs(code: str) -> bool:
         with begin_write() as at:
             actions.store_pdfs(CLOCK_ACTOR, notice_page.notice, pdfs, head, at, edition)
     except Exception:
-        log.exception("no sheet of %s", code)
+        log.exception("could not generate the printable sheets of notice %s; restart to retry", code)
         db.session.rollback()
         return False
     return True

@@ -39,7 +39,7 @@ def withheld() -> Iterator[Finding]:
         )
     )
     for code, index, name, is_missing in db.session.execute(query):
-        problem = "is gone without a redaction" if is_missing else "is there in spite of a redaction"
+        problem = "is missing without a redaction" if is_missing else "is visible despite a redaction"
         yield Finding(WITHHELD, f"log {code}: entry {index}: part {name} {problem}")
 
 
@@ -50,14 +50,14 @@ def disclosed() -> Iterator[Finding]:
         Redaction.state.in_(("hidden", "restored", "destroyed")), ~was_published
     )
     for code in db.session.scalars(query):
-        yield Finding(WITHHELD, f"redaction {code} was not disclosed")
+        yield Finding(WITHHELD, f"redaction {code} is missing from the public log")
     undestroyed = (
         select(Redaction.code)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
         .where(Redaction.state == "destroyed", RedactionPart.body.is_not(None))
     )
     for code in db.session.scalars(undestroyed):
-        yield Finding(WITHHELD, f"redaction {code}: bytes said to be destroyed are still here")
+        yield Finding(WITHHELD, f"redaction {code}: content recorded as destroyed is still stored")
 
 
 def files() -> Iterator[Finding]:
@@ -68,7 +68,7 @@ def files() -> Iterator[Finding]:
     for file in db.session.scalars(query):
         if file.is_withheld != (file.token in redacted_tokens):
             problem = (
-                "is gone without a redaction" if file.is_withheld else "is there in spite of a redaction"
+                "is missing without a redaction" if file.is_withheld else "is visible despite a redaction"
             )
             yield Finding(WITHHELD, f"the file {file.token} {problem}")
 

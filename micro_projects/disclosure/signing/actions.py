@@ -145,7 +145,9 @@ def cosign(
         except (note.BadNote, ValueError, OverflowError, OSError) as error:
             raise Refused(refusals.BAD_COSIGNATURE, why=str(error)) from None
         require(
-            seen_at <= (real or now) + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours"
+            seen_at <= (real or now) + MOST_AHEAD,
+            refusals.BAD_COSIGNATURE,
+            why="its timestamp is in the future",
         )
         witness = witnesses[verifier].id
         if (witness, seen_at) in stored or sum(

@@ -31,17 +31,19 @@ def heads() -> Iterator[Finding]:
         roots = dict(_recompute_roots(log))
         all_keys = queries.keys(log.id)
         for head in queries.checkpoints(log.id):
-            where = f"log {log.code} at {head.size}"
+            where = f"log {log.code}, checkpoint {head.size}"
             if roots.get(head.size) != head.root:
-                yield Finding(SIGNED, f"{where}: the entries make another root than was signed")
+                yield Finding(SIGNED, f"{where}: the entries do not match the signed root hash")
             keys = queries.verifiers(log.origin, queries.keys_valid_at(all_keys, head.size))
             try:
                 opened = note.open_note(head.note, keys)
                 signed = len(opened.verified) == len(keys)
                 if not signed or parse(opened.text) != Checkpoint(log.origin, head.size, head.root):
-                    yield Finding(SIGNED, f"{where}: the note says something else, or a key did not sign it")
+                    yield Finding(
+                        SIGNED, f"{where}: the signed note differs from the checkpoint or lacks a signature"
+                    )
             except note.BadNote as error:
-                yield Finding(SIGNED, f"{where}: {error}")
+                yield Finding(SIGNED, f"{where}: the signed note is invalid: {error}")
 
 
 def _recompute_roots(log: Log) -> Iterator[tuple[int, bytes]]:
@@ -82,7 +84,9 @@ def cosignatures() -> Iterator[Finding]:
         except note.BadNote:
             is_valid = False
         if not is_valid:
-            yield Finding(SIGNED, f"a cosignature at {stored.size} is not what its witness signed")
+            yield Finding(
+                SIGNED, f"checkpoint {stored.size}: the cosignature of witness {stored.witness_id} is invalid"
+            )
 
 
 def signer() -> Iterator[Finding]:
@@ -92,11 +96,12 @@ def signer() -> Iterator[Finding]:
         return
     alarm = queries.alarm(head.id)
     if alarm is not None:
-        yield Finding(SIGNED, f"log {head.code}: nothing is signed since {alarm.at}: {alarm.what}")
+        yield Finding(SIGNED, f"log {head.code}: signing stopped at {alarm.at} with the alarm '{alarm.what}'")
     since = queries.waiting_since(head)
     if since is not None and now() - since > queries.PATIENCE:
         yield Finding(
-            SIGNED, f"log {head.code}: {head.size - head.signed} entries wait to be signed since {since}"
+            SIGNED,
+            f"log {head.code}: {head.size - head.signed} entries have been waiting for a signature since {since}",
         )
     if current_app.extensions["settings"].signer:
         yield from _check_key_folder(head, current_app.extensions["settings"].keys)
@@ -111,12 +116,16 @@ def _check_key_folder(head: queries.LogStatus, folder: Path) -> Iterator[Finding
     codes = {log.code for log in _list_logs()}
     for code in keys.list_checkpointed_logs(folder):
         if code not in codes:
-            yield Finding(SIGNED, f"the signer remembers log {code}, which the database does not have")
+            yield Finding(
+                SIGNED, f"the signer has a saved checkpoint of log {code}, which is not in the database"
+            )
     if not head.signed:
         return
     if not _is_saved_checkpoint_current(head, folder) and not _was_being_signed(head, folder):
         yield Finding(
-            SIGNED, f"log {head.code}: the signer does not remember the head signed at {head.signed}"
+            SIGNED,
+            f"log {head.code}: the signer's saved checkpoint is missing or differs from checkpoint "
+            f"{head.signed} in the database",
         )
     available_keys = {signer.verifier.public for signer in keys.signers(folder, head.code)}
     for key in queries.keys_valid_at(queries.keys(head.id), head.size + 1):
@@ -154,17 +163,22 @@ def succession() -> Iterator[Finding]:
             select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == predecessor.id)
         )
         if last is not None and last > log.made_at:
-            yield Finding(SIGNED, f"log {predecessor.code} grew after {log.code} had begun")
+            yield Finding(
+                SIGNED, f"log {predecessor.code} received entries after its successor {log.code} began"
+            )
         first = db.session.get(LogEntry, (log.id, 0))
         if first is None or first.kind != "log.begun":
-            yield Finding(SIGNED, f"log {log.code} does not begin with what it goes on from")
+            yield Finding(SIGNED, f"log {log.code}: its first entry does not name its predecessor")
             continue
         part = db.session.get(ContentPart, (log.id, 0, "facts"))
         facts: dict[str, Any] = json.loads(part.body) if part is not None and part.body else {}
         if facts.get("predecessor") != predecessor.code or facts.get("signed_size", -1) < queries.signed_size(
             predecessor.id
         ):
-            yield Finding(SIGNED, f"log {log.code} names another log, or less than was signed of it")
+            yield Finding(
+                SIGNED,
+                f"log {log.code}: its first entry names the wrong predecessor, or fewer entries than were signed",
+            )
 
 
 def _list_logs() -> list[Log]:

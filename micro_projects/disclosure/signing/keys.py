@@ -170,5 +170,5 @@ def _get_checkpoint_path(folder: Path, code: str) -> Path:
 def _get_validated_path(folder: Path, name: str) -> Path:
     """Return the path of `name` in the key directory. Raises `ValueError` unless it is a key or checkpoint name."""
     if not _NAME.fullmatch(name):
-        raise ValueError(f"{name} is no name of a key")
+        raise ValueError(f"{name} is not a valid key name")
     return folder / name

@@ -29,13 +29,15 @@ def find_refusal_reason(head: LogStatus, folder: Path) -> str:
         return ""
     predecessor = db.session.scalar(select(Log.code).where(Log.id < head.id).order_by(Log.id.desc()).limit(1))
     if predecessor is None:
-        return f"{head.code} stands alone, and {', '.join(signed_codes)} was signed from here"
+        return f"log {head.code} has no predecessor, but this signer has signed {', '.join(signed_codes)}"
     facts = _load_opening_facts(head.id)
     if facts.get("predecessor") != predecessor:
-        return f"{head.code} does not begin by naming {predecessor}"
+        return f"the first entry of log {head.code} does not name its predecessor {predecessor}"
     last = _read_saved_checkpoint(folder, predecessor)
     if last and (facts.get("signed_size"), facts.get("signed_root")) != (last.size, last.root.hex()):
-        return f"{head.code} names another head of {predecessor} than was signed from here"
+        return (
+            f"log {head.code} cites a checkpoint of {predecessor} that differs from the one this signer saved"
+        )
     return ""
 
 

@@ -104,7 +104,9 @@ def run_signer(app: Flask, stop: threading.Event) -> None:
         except Refused:
             stop.wait(2)  # clock jump: the saved checkpoint is stored once the clock is trusted again
         except Exception:
-            log.exception("the signer could not look; it tries again")
+            log.exception(
+                "the signer failed; retrying in two seconds. If this repeats, run micro-projects doctor"
+            )
             stop.wait(2)
         stop.wait(POLL_SECONDS)
 
@@ -119,7 +121,10 @@ def _verify_and_sign(head: LogStatus, folder: Path) -> int:
     ring = _load_keyring(head, folder)
     saved = _read_saved_checkpoint(head, folder, ring)
     if saved is None and head.signed:
-        raise NotSigned("memory", f"{head.code} is signed to {head.signed}, and nothing here remembers it")
+        raise NotSigned(
+            "memory",
+            f"log {head.code} is signed up to size {head.signed}, but the signer has no saved checkpoint",
+        )
     if saved is not None:
         _require_matches_saved(head, saved)
     root = verify_extension(head, saved.checkpoint if saved else None)
@@ -140,7 +145,7 @@ def _load_keyring(head: LogStatus, folder: Path) -> Keyring:
     if stored:
         return Keyring(stored, None)
     if head.signed:
-        raise NotSigned("key", f"{head.code} is signed, but its keys are not in the database")
+        raise NotSigned("key", f"log {head.code} is signed, but its keys are not in the database")
     if why := predecessor_check.find_refusal_reason(head, folder):
         raise NotSigned("fork", why)
     return Keyring([], keys.make(folder, head.code, 1, head.origin))
@@ -160,7 +165,7 @@ def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> Save
         opened = note.open_note(text, verifiers)
         return SavedCheckpoint(text, parse(opened.text))
     except note.BadNote as error:
-        raise NotSigned("memory", f"what was signed last of {head.code} is not readable: {error}") from None
+        raise NotSigned("memory", f"the saved checkpoint of log {head.code} is unreadable: {error}") from None
 
 
 def saved_checkpoint(head: LogStatus, folder: Path) -> Checkpoint | None:
@@ -215,12 +220,18 @@ def _require_matches_saved(head: LogStatus, saved: SavedCheckpoint) -> None:
     """Raise `NotSigned` if the log's origin, size or signed size contradicts the signer's saved checkpoint."""
     checkpoint = saved.checkpoint
     if checkpoint.origin != head.origin:
-        raise NotSigned("fork", f"{head.code} is now {head.origin}, signed was {checkpoint.origin}")
+        raise NotSigned(
+            "fork", f"log {head.code} has the origin {head.origin}, but was signed as {checkpoint.origin}"
+        )
     if head.size < checkpoint.size:
-        raise NotSigned("shrunk", f"{head.code} has {head.size} entries, signed were {checkpoint.size}")
+        raise NotSigned(
+            "shrunk", f"log {head.code} has {head.size} entries, but {checkpoint.size} were signed"
+        )
     if head.signed > checkpoint.size:
         raise NotSigned(
-            "memory", f"{head.code} is signed to {head.signed}, remembered is {checkpoint.size}: an old copy"
+            "memory",
+            f"log {head.code} is signed up to size {head.signed}, but the saved checkpoint is an old "
+            f"copy of size {checkpoint.size}",
         )
 
 
@@ -241,12 +252,17 @@ def verify_extension(head: LogStatus, kept: Checkpoint | None) -> bytes:
             ),
         )
     except KeyError:
-        raise NotSigned("fork", f"the stored tree of {head.code} has a hole") from None
+        raise NotSigned("fork", f"the stored Merkle tree of log {head.code} lacks a node") from None
     if not merkle.verify_consistency(old_size, head.size, old_root, new_root, proof):
-        raise NotSigned("fork", f"the tree of {head.code} at {head.size} does not extend that at {old_size}")
+        raise NotSigned(
+            "fork",
+            f"the Merkle tree of log {head.code} at size {head.size} does not extend the one at size {old_size}",
+        )
     leaves = map(merkle.leaf_hash, queries.entry_bytes(head.id, old_size, head.size))
     if merkle.root_of(leaves, after=peaks) != new_root:
-        raise NotSigned("entries", f"the tree of {head.code} is not over its entries from {old_size} on")
+        raise NotSigned(
+            "entries", f"the Merkle tree of log {head.code} does not match its entries from {old_size} on"
+        )
     return new_root
 
 
@@ -256,10 +272,10 @@ def _load_private_keys(head: LogStatus, ring: Keyring, size: int, folder: Path) 
     for key in queries.keys_valid_at(ring.stored, size):
         signer = keys.read(folder, head.code, key.number)
         if signer is None or signer.verifier != note.Verifier(head.origin, key.public):
-            raise NotSigned("key", f"private key {key.number} of {head.code} is not here")
+            raise NotSigned("key", f"private key {key.number} of log {head.code} is missing")
         signers.append(signer)
     if not signers:
-        raise NotSigned("key", f"{head.code} has no key that signs")
+        raise NotSigned("key", f"log {head.code} has no active signing key")
     return signers
 
 
@@ -278,7 +294,7 @@ def _raise_alarm(head: LogStatus, refusal: Exception) -> None:
     open_alarm = queries.alarm(head.id)
     db.session.rollback()
     if open_alarm is None or open_alarm.what != what:
-        log.error("nothing is signed: %s", refusal)
+        log.error("signing has stopped: %s; run micro-projects doctor", refusal)
         with begin_write() as now:
             actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
 

@@ -35,7 +35,10 @@ def statements() -> Iterator[Finding]:
     )
     for statement, is_complete, summed, difference in db.session.execute(query):
         if not is_complete or _to_fen(summed) != _to_fen(difference):
-            yield Finding(CHECK, f"bank statement {statement}: its lines do not lead to its closing balance")
+            yield Finding(
+                CHECK,
+                f"bank statement {statement}: its lines are incomplete or do not add up to its closing balance",
+            )
 
 
 def _build_balance_change() -> Any:
@@ -65,7 +68,7 @@ def matches() -> Iterator[Finding]:
     )
     for line, amount, summed in db.session.execute(query):
         if _to_fen(amount) != _to_fen(summed):
-            yield Finding(CHECK, f"bank line {line} is not as much as the postings it was matched to")
+            yield Finding(CHECK, f"bank line {line}: its amount differs from the matched postings")
 
 
 def orders() -> Iterator[Finding]:

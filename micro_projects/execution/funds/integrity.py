@@ -37,14 +37,14 @@ def balances() -> Iterator[Finding]:
     for mismatch in queries.reconcile():
         yield Finding(
             CHECK,
-            f"cycle {mismatch.cycle_id}: account {mismatch.kind} holds {mismatch.balance} fen, its postings "
-            f"add up to {mismatch.sum}",
+            f"cycle {mismatch.cycle_id}: account {mismatch.kind} holds {mismatch.balance} fen, but its "
+            f"postings add up to {mismatch.sum}",
         )
     summed = func.sum(LedgerAccount.balance)
     query = select(LedgerAccount.cycle_id, summed).group_by(LedgerAccount.cycle_id)
     for cycle, total in db.session.execute(query):
         if total:
-            yield Finding(CHECK, f"cycle {cycle}: its accounts together hold {total}, not nothing")
+            yield Finding(CHECK, f"cycle {cycle}: its account balances add up to {total} instead of zero")
 
 
 def postings() -> Iterator[Finding]:
@@ -72,19 +72,19 @@ def postings() -> Iterator[Finding]:
     for code, cycle, number, act, source, destination, amount, at in db.session.execute(query):
         where = f"cycle {code}: posting {number}"
         if number != last.get(cycle, 0) + 1:
-            yield Finding(CHECK, f"{where}: one before it is missing")
+            yield Finding(CHECK, f"{where}: the previous posting is missing")
         last[cycle] = number
         if (act, source, destination) not in FLOWS:
-            yield Finding(
-                CHECK, f"{where}: {act} from {source} to {destination} is no movement of the ledger"
-            )
+            yield Finding(CHECK, f"{where}: {act} from {source} to {destination} is not a permitted transfer")
         published = disclosed.pop((cycle, number), None)
         if published != (act, source, destination, _to_fen(amount)) and (
             published or (f"money.{act}", at) not in withheld
         ):
-            yield Finding(CHECK, f"{where} is not disclosed as it stands")
+            yield Finding(CHECK, f"{where} is missing from the public log or differs from it")
     for cycle, number in disclosed:
-        yield Finding(CHECK, f"cycle {cycle}: posting {number} was disclosed, but is missing")
+        yield Finding(
+            CHECK, f"cycle {cycle}: posting {number} is in the public log, but missing from the ledger"
+        )
 
 
 def _to_fen(amount: object) -> int:
@@ -146,7 +146,9 @@ def vouchers() -> Iterator[Finding]:
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
         .where(~_has_posting(PledgeMove.act, PledgeMove.id))
     ):
-        yield Finding(CHECK, f"project {code}: money of agreement {number} is not in the ledger")
+        yield Finding(
+            CHECK, f"project {code}: money under contribution agreement {number} is not in the ledger"
+        )
     carried, cycle = aliased(LedgerAccount), aliased(SubjectRow)
     query = (
         select(cycle.code, carried.balance, func.sum(Posting.amount))
@@ -158,7 +160,9 @@ def vouchers() -> Iterator[Finding]:
     for code, brought, fen in db.session.execute(query):
         if _to_fen(brought) != _to_fen(fen):
             yield Finding(
-                CHECK, f"cycle {code}: {_to_fen(fen)} fen were brought forward, not {_to_fen(brought)}"
+                CHECK,
+                f"cycle {code}: {_to_fen(fen)} fen were brought forward, but {_to_fen(brought)} fen "
+                "were carried over",
             )
 
 
@@ -184,7 +188,7 @@ def strikes() -> Iterator[Finding]:
         .where(IncomeReversal.confirmed.is_(True), ~counter_posting.exists())
     )
     for code, number in db.session.execute(query):
-        yield Finding(CHECK, f"cycle {code}: posting {number} was struck, but is not taken back")
+        yield Finding(CHECK, f"cycle {code}: posting {number} was reversed, but has no counter-entry")
 
 
 def _has_posting(act: Any, voucher: Any) -> Any:

@@ -30,7 +30,9 @@ def checklists() -> Iterator[Finding]:
         CheckItem.acceptance_id == Acceptance.id, CheckItem.state.not_in(("passed", "not_applicable"))
     )
     for code, number in db.session.execute(query.where(Acceptance.cosigned_by.is_not(None), has_open_item)):
-        yield Finding(PEOPLE, f"project {code}: acceptance {number} was signed with an item that is not good")
+        yield Finding(
+            PEOPLE, f"project {code}: acceptance {number} was signed with an unresolved checklist item"
+        )
     rectification = aliased(CheckItemEvent)
     self_passed = (
         select(SubjectRow.code, CheckItem.number)
@@ -48,7 +50,9 @@ def checklists() -> Iterator[Finding]:
         .where(or_(rectification.id.is_not(None), CheckItemEvent.by_id == Acceptance.requested_by))
     )
     for code, number in db.session.execute(self_passed):
-        yield Finding(PEOPLE, f"project {code}: item {number} was passed by whoever had done it")
+        yield Finding(
+            PEOPLE, f"project {code}: checklist item {number} was passed by the person who did the work"
+        )
 
 
 def penalties() -> Iterator[Finding]:
@@ -68,10 +72,12 @@ def penalties() -> Iterator[Finding]:
         posted = posted if isinstance(posted, Money) else Money(int(posted or 0))
         if recorded != posted:
             yield Finding(
-                LEDGER, f"project {code}: {posted.fen} fen of penalty were taken, not {recorded.fen}"
+                LEDGER,
+                f"project {code}: a penalty of {posted.fen} fen was posted, but the final account has "
+                f"{recorded.fen}",
             )
         if posted > ZERO and posted.fen * 10_000 > amount.fen * cap:
-            yield Finding(LEDGER, f"project {code}: the penalty passes what its contract says")
+            yield Finding(LEDGER, f"project {code}: the penalty exceeds the contract's cap")
 
 
 CHECKS = (checklists, penalties)

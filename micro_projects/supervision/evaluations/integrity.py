@@ -32,7 +32,7 @@ def answers() -> Iterator[Finding]:
     for code, evaluation, respondent_count, answer_count in db.session.execute(query).all():
         label = f"project {code}: evaluation {evaluation.number}"
         if respondent_count != answer_count:
-            yield Finding(RECOUNT, f"{label} has {answer_count} answers of {respondent_count} people")
+            yield Finding(RECOUNT, f"{label} has {answer_count} answers, but {respondent_count} respondents")
         if evaluation.closed_at is None:
             continue
         tallies = queries.load_tallies(evaluation.id)
@@ -41,7 +41,7 @@ def answers() -> Iterator[Finding]:
         for figures, tally in ((drawn, tallies[True]), (volunteers, tallies[False])):
             expected = tuple(tally) if figures[1] is not None else (tally.answers, None, None)
             if figures != expected:
-                yield Finding(RECOUNT, f"{label} does not count its answers")
+                yield Finding(RECOUNT, f"{label}: its published figures differ from its answers")
 
 
 def _select_row_count(table: Any) -> Any:
@@ -64,7 +64,10 @@ def asked() -> Iterator[Finding]:
     )
     for code, number, recorded_count, rows in db.session.execute(query):
         if recorded_count != rows:
-            yield Finding(RECOUNT, f"project {code}: evaluation {number} asked {rows}, not {recorded_count}")
+            yield Finding(
+                RECOUNT,
+                f"project {code}: evaluation {number} has {rows} invitations, but reports {recorded_count}",
+            )
 
 
 CHECKS = (answers, asked)

@@ -45,7 +45,10 @@ def seats() -> Iterator[Finding]:
         .where(or_(Project.author_id == Supervisor.person_id, and_(contracts_for), ~drawn))
     )
     for code, person in db.session.execute(query):
-        yield Finding(CHECK, f"project {code}: person {person} may not supervise it")
+        yield Finding(
+            CHECK,
+            f"project {code}: person {person} supervises it, but is its author or contractor, or was not drawn",
+        )
 
 
 def check_recoveries() -> Iterator[Finding]:

@@ -34,16 +34,23 @@ def codes() -> Iterator[Finding]:
         figures = (run.letters, run.root.hex())
         if (len(stored), actions.root_of(stored).hex()) != figures:
             yield Finding(
-                ONE_BALLOT, f"round {code}: the codes of letters run {run.number} are not those printed"
+                ONE_BALLOT,
+                f"round {code}: the stored voting codes of print run {run.number} differ from those printed",
             )
         if published.get((run.round_id, run.number), figures) != figures:
-            yield Finding(ONE_BALLOT, f"round {code}: letters run {run.number} was disclosed otherwise")
+            yield Finding(
+                ONE_BALLOT,
+                f"round {code}: print run {run.number} of voting letters differs from the public log",
+            )
     running_rounds = select(Round.id).where(Round.state.in_(("frozen", "open")))
     has_active_codes = exists().where(
         VotingCode.cancelled_at.is_(None), VotingCode.round_id.in_(running_rounds)
     )
     if db.session.scalar(select(has_active_codes)) and keys.letter("") is None:
-        yield Finding(ONE_BALLOT, "the key of voting codes is gone: no letter printed before can be used")
+        yield Finding(
+            ONE_BALLOT,
+            "the voting code key (codes-1.key) is missing: put it back, or reprint the voting letters",
+        )
 
 
 def _iter_published_runs() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
@@ -90,7 +97,7 @@ def marks() -> Iterator[Finding]:
         .group_by(SubjectRow.code, RollMark.channel)
     )
     for code, channel, count in db.session.execute(query):
-        yield Finding(ONE_BALLOT, f"round {code}: {count} marks by {channel} without a code that was used")
+        yield Finding(ONE_BALLOT, f"round {code}: no code was used for {count} of the votes by {channel}")
     outside_hours = (
         select(SubjectRow.code, BoothShift.number, func.count())
         .join(BoothShift, BoothShift.round_id == SubjectRow.id)
@@ -99,7 +106,7 @@ def marks() -> Iterator[Finding]:
         .group_by(SubjectRow.code, BoothShift.number)
     )
     for code, number, count in db.session.execute(outside_hours):
-        yield Finding(ONE_BALLOT, f"round {code}: {count} check-ins outside the hours of booth {number}")
+        yield Finding(ONE_BALLOT, f"round {code}: {count} check-ins are outside the hours of booth {number}")
 
 
 CHECKS = (codes, marks)

@@ -27,7 +27,10 @@ def one_of_each() -> Iterator[Finding]:
         .having(func.count() > 1)
     )
     for code, group, funded in db.session.execute(query):
-        yield Finding(CHECK, f"round {code}: {funded} projects of group {group} are funded, not one at most")
+        yield Finding(
+            CHECK,
+            f"round {code}: {funded} projects of exclusive group {group} are funded; at most one may be",
+        )
 
 
 def as_frozen() -> Iterator[Finding]:
@@ -43,7 +46,9 @@ def as_frozen() -> Iterator[Finding]:
         frozen: Any = canonical.load(round_.frozen_json.encode())
         published = {project["code"]: project["group"] for project in frozen["projects"]}
         if stored != published:
-            yield Finding(CHECK, f"round {round_.code}: its groups are not those it froze")
+            yield Finding(
+                CHECK, f"round {round_.code}: its exclusive groups changed after the ballot was frozen"
+            )
 
 
 CHECKS = (one_of_each, as_frozen)

@@ -30,12 +30,15 @@ def stubs() -> Iterator[Finding]:
     used = _count_rows_by(PaperStub.round_id, PaperStub.ended == "used")
     for round_id in sorted(marks.keys() | used.keys()):
         if marks[round_id] != used[round_id]:
-            detail = f"{marks[round_id]} marks for paper, {used[round_id]} used stubs"
+            detail = f"{marks[round_id]} people voted on paper, but there are {used[round_id]} used stubs"
             yield Finding(PAPER, f"round {_get_round_code(round_id)}: {detail}")
     for round_id, sheets in sorted(_count_rows_by(PaperStub.round_id, PaperStub.number > 0).items()):
         serial_count = len(sheet_queries.serials(round_id))
         if serial_count != sheets:
-            yield Finding(PAPER, f"round {_get_round_code(round_id)}: {sheets} stubs, {serial_count} serials")
+            yield Finding(
+                PAPER,
+                f"round {_get_round_code(round_id)} has {sheets} stubs, but {serial_count} serial numbers",
+            )
 
 
 def fingerprints() -> Iterator[Finding]:
@@ -47,13 +50,16 @@ def fingerprints() -> Iterator[Finding]:
         computed_hash = serials_hash(run.salt or b"", sheet_queries.serials(run.round_id))
         if computed_hash != run.serials_hash:
             yield Finding(
-                PAPER, f"round {_get_round_code(run.round_id)}: its serials are not those that were counted"
+                PAPER,
+                f"round {_get_round_code(run.round_id)}: its serial numbers changed after the print run "
+                "was counted",
             )
         published = _load_published_hashes(run.round_id)
         if published and run.serials_hash is not None and run.serials_hash.hex() not in published:
             yield Finding(
                 PAPER,
-                f"round {_get_round_code(run.round_id)}: another fingerprint of its serials was published",
+                f"round {_get_round_code(run.round_id)}: the hash of its serial numbers differs from the "
+                "published one",
             )
 
 
@@ -75,7 +81,8 @@ def readings() -> Iterator[Finding]:
     )
     for round_id, serial in db.session.execute(query):
         yield Finding(
-            PAPER, f"round {_get_round_code(round_id)}: ballot {serial} was settled by who had read it"
+            PAPER,
+            f"round {_get_round_code(round_id)}: ballot {serial} was ruled on by a person who entered it",
         )
     first, second = aliased(PaperEntry), aliased(PaperEntry)
     same_worker = and_(
@@ -90,7 +97,7 @@ def readings() -> Iterator[Finding]:
     )
     for round_id, serial in db.session.execute(entered_twice):
         yield Finding(
-            PAPER, f"round {_get_round_code(round_id)}: ballot {serial} was read twice by the same person"
+            PAPER, f"round {_get_round_code(round_id)}: ballot {serial} was entered twice by the same person"
         )
     finished = select(PaperEntry.round_id).distinct()
     for round_ in db.session.scalars(
@@ -100,7 +107,8 @@ def readings() -> Iterator[Finding]:
         if invalid != round_.invalid:
             yield Finding(
                 PAPER,
-                f"round {_get_round_code(round_.id)}: {invalid} invalid ballots were read, {round_.invalid} counted",
+                f"round {_get_round_code(round_.id)}: {invalid} invalid ballots were entered, but "
+                f"{round_.invalid} counted",
             )
 
 

@@ -36,18 +36,25 @@ def reconciled() -> Iterator[Finding]:
             ballot_piles or marks.total() != opened_count
         ):
             yield Finding(
-                ONE_BALLOT, f"round {code}: {opened_count} ballots were opened, others were reconciled"
+                ONE_BALLOT,
+                f"round {code}: the {opened_count} ballots opened differ from the reconciled total",
             )
         for pile, line in ballot_piles.items():
             if line.expected != by_pile[pile]:
                 yield Finding(
-                    ONE_BALLOT, f"round {code}: {by_pile[pile]} marks, reconciled were {line.expected}"
+                    ONE_BALLOT,
+                    f"round {code}: {by_pile[pile]} people cast {pile} ballots, but the reconciliation "
+                    f"expected {line.expected}",
                 )
         discrepancies = differing(lines)
         if discrepancies and not _are_explained(round_, discrepancies):
-            yield Finding(ONE_BALLOT, f"round {code}: its ballots are not its marks, and nobody explained it")
+            yield Finding(
+                ONE_BALLOT, f"round {code}: the numbers of ballots and voters differ without an explanation"
+            )
         if discrepancies and round_.state == "adopted" and not _is_harmless(round_, discrepancies):
-            yield Finding(ONE_BALLOT, f"round {code}: adopted with a difference that could change a winner")
+            yield Finding(
+                ONE_BALLOT, f"round {code} was adopted with a difference that could change a winner"
+            )
 
 
 def _load_pile_counts() -> dict[int, list[PileCount]]:
@@ -93,4 +100,6 @@ def beside_paper() -> Iterator[Finding]:
         .group_by(SubjectRow.code)
     )
     for code, ballots in db.session.execute(query):
-        yield Finding(ONE_BALLOT, f"round {code}: {ballots} sealed ballots of voters who handed in paper")
+        yield Finding(
+            ONE_BALLOT, f"round {code}: electronic ballots remain for {ballots} of its paper voters"
+        )

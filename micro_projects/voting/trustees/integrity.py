@@ -29,7 +29,9 @@ def keepers() -> Iterator[Finding]:
         split = splits.get(round_.id)
         given_up = split is not None and split.given_up_at is not None
         if round_.state not in ("frozen", "void") and not given_up:
-            yield Finding(SECRECY, f"round {round_.code}: it opened while the server had its keepers' key")
+            yield Finding(
+                SECRECY, f"round {round_.code}: voting opened while the server still had the trustees' key"
+            )
         if (
             split is not None
             and given_up
@@ -37,13 +39,14 @@ def keepers() -> Iterator[Finding]:
             and round_keys.has_private_key(round_.code)
         ):
             yield Finding(
-                SECRECY, f"round {round_.code}: its keepers have the key, yet the server has it too"
+                SECRECY,
+                f"round {round_.code}: its key was handed to the trustees, but is still on the server",
             )
         if split is not None and split.restored_at is not None:
             returned = [share for share in queries.shares(round_.id) if share.returned_at is not None]
             if len({share.returned_by for share in returned}) < 2:
                 yield Finding(
-                    SECRECY, f"round {round_.code}: its key was made again from fewer than two shares"
+                    SECRECY, f"round {round_.code}: its key was restored by fewer than two trustees"
                 )
     returned_early = (
         select(KeyShare.seat, Round)
@@ -51,7 +54,7 @@ def keepers() -> Iterator[Finding]:
         .where(KeyShare.returned_at < Round.closes_at)
     )
     for seat, round_ in db.session.execute(returned_early):
-        yield Finding(SECRECY, f"round {round_.code}: the share of {seat} was given back before closing")
+        yield Finding(SECRECY, f"round {round_.code}: the key share of {seat} was returned before closing")
 
 
 def samples() -> Iterator[Finding]:
@@ -63,10 +66,10 @@ def samples() -> Iterator[Finding]:
         if {entrant.code: entrant.member_id for entrant in entrants} != sample_queries.fingerprints(
             sample.round_id
         ):
-            yield Finding(SECRECY, f"mark sample {sample.id}: it was not drawn over the round's marks")
+            yield Finding(SECRECY, f"voter sample {sample.id} was not drawn from everyone who voted")
         drawn_ids = [entrant.member_id for entrant in entrants if entrant.rank is not None][: sample.size]
         if [row.entry_id for row in sample_queries.asked(sample.id)] != drawn_ids:
-            yield Finding(SECRECY, f"mark sample {sample.id}: others are asked than were drawn")
+            yield Finding(SECRECY, f"voter sample {sample.id}: the people contacted differ from those drawn")
 
 
 CHECKS = (keepers, samples)

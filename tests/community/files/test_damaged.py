@@ -43,11 +43,11 @@ def test_doctor_reports_each_corrupt_file_once(inside, founded, environment) -> 
     storage.part(unreadable, large).unlink()
     storage.part(unreadable, large).mkdir()
     storage.discard(gone)
-    lost = f"the database names the file {gone}, which is not stored"
+    lost = f"the file {gone} is recorded in the database, but missing from storage"
     assert run_doctor() == [lost]
     assert set(run_doctor("--files")) == {
         lost,
-        f"the file {cut}/{large} is damaged; a back-up may have it whole",
-        f"the file {half}/{small} is missing; a back-up may have it",
+        f"the file {cut}/{large} is damaged: it does not match its hash",
+        f"the file {half}/{small} is missing",
         f"the file {unreadable}/{large} cannot be read: Is a directory",
     }

@@ -44,7 +44,7 @@ def test_orphan_files_are_removed_after_a_day(inside, founded, clock, caplog):
     clock.forward(timedelta(days=400))  # the application's clock may run ahead: the disk's own times count
     with caplog.at_level(logging.INFO, "micro_projects.community.files.jobs"):
         tick(inside)
-    assert "2 stored files without a row removed" in caplog.text
+    assert "deleted orphaned uploads: 2" in caplog.text
     assert set(storage.tokens()) == {kept.token, fresh.token}
     assert not folder.exists()
     db.session.rollback()

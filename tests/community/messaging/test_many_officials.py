@@ -60,7 +60,7 @@ def test_print_slips_refuses_oversized_batch_and_otherwise_covers_every_official
     with monkeypatch.context() as patch:
         patch.setattr(commands, "MOST_SLIPS", MANY - 1)
         answer = CliRunner().invoke(commands.print_slips, arguments)
-    assert (answer.exit_code, "name a place below it" in answer.output) == (1, True)
+    assert (answer.exit_code, "name a smaller area" in answer.output) == (1, True)
     assert not (tmp_path / "slips.pdf").exists()
     assert activation_queries.last_code(officials[0]) is None
 

@@ -126,7 +126,7 @@ def test_interrupted_import_resumes_without_duplicates(app, founded, tmp_path, c
     assert counts(app) == [before[0] + 5, before[1] + 2, before[2] + 6]
     second = run(app, commands.import_people, file)
     assert (second.exit_code, list(printed_passwords(second))) == (0, [f"he{n}" for n in range(6, 14)])
-    assert "6 lines are there already" in second.stderr
+    assert "6 rows were already imported" in second.stderr
     assert "3 people without an account" in second.stderr
     third = run(app, commands.import_people, file)
     assert (third.exit_code, third.stdout) == (0, "")
@@ -172,7 +172,7 @@ def test_no_password_is_printed_for_existing_account(app, founded, tmp_path):
     ) == ["he1"]
     answer = run(app, commands.import_people, staff(tmp_path, [line.format("he2", "moderator")]))
     assert (answer.exit_code, answer.stdout) == (0, "")
-    assert "he2 is not made" in answer.stderr
+    assert "he2 was not created" in answer.stderr
 
 
 def test_people_without_a_password_are_given_slips(app, founded, tmp_path, client):
@@ -278,7 +278,7 @@ def test_import_masks_names_by_role_and_recognizes_rows_on_rerun(app, founded, t
     rows = "钱监督,qian,supervisor,FT-LH,2026-03-02\n孙两职,sun,supervisor,FT-LH,2026-03-02\n"
     file = write(tmp_path, f"name,login,role,place,from\n{rows}孙两职,sun,admin,QH,2026-03-02\n")
     assert run(app, commands.import_people, file).exit_code == 0
-    assert "3 lines are there already" in run(app, commands.import_people, file).output
+    assert "3 rows were already imported" in run(app, commands.import_people, file).output
     with app.app_context():
         ids = [queries.account(login).person_id for login in ("qian", "sun")]
         assert [queries.names(ids)[person_id] for person_id in ids] == ["钱**", "孙两职"]
@@ -292,8 +292,8 @@ def test_name_only_matching_is_limited_to_one_community(app, founded, tmp_path):
     )
     answer = run(app, commands.import_people, file)
     assert counts(app) == [before[0] + 2, before[1], before[2] + 3]
-    assert "何四: 3 lines without number, telephone or account are taken for 2" in answer.stderr
-    assert "3 lines are there already" in run(app, commands.import_people, file).stderr
+    assert "何四: 3 rows have no identity number, phone or account, and are treated as 2" in answer.stderr
+    assert "3 rows were already imported" in run(app, commands.import_people, file).stderr
 
 
 @pytest.mark.parametrize(

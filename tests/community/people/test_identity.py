@@ -98,5 +98,5 @@ def test_doctors_merge_command_works_for_triple_registration(inside, code):
     for command in finding.what.split(": ")[1].split("; "):
         args = command.removeprefix("micro-projects people ").split()
         answer = CliRunner().invoke(commands.people, args, **cli.context_settings)
-        assert (answer.exit_code, answer.output) == (0, f"{args[2]} is {args[1]} now\n")
+        assert (answer.exit_code, answer.output) == (0, f"merged {args[2]} into {args[1]}\n")
     assert list(integrity.one_person_each()) == []

@@ -285,7 +285,7 @@ def test_doctor_detects_answer_count_mismatch(talk: SurveyScenario, days: int, s
         db.session.execute(sa.update(Statement).where(Statement.number == 2).values(passed=0, agree=1))
         db.session.execute(sa.update(Statement).where(Statement.number == 3).values(disagree=1))
     assert sorted(text for _check, text in integrity.counters()) == [
-        f"statement {number} of {talk.code} does not count its answers" for number in (2, 3)
+        f"survey {talk.code}: the totals of statement {number} differ from its answers" for number in (2, 3)
     ]
 
 

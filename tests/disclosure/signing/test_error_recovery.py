@@ -43,4 +43,4 @@ def test_signer_continues_after_failed_pass(app: Flask, caplog: pytest.LogCaptur
     stop = _RepairingStopEvent(app)
     run_signer(app, stop)
     assert stop.waits > 1
-    assert "the signer could not look" in caplog.text
+    assert "the signer failed" in caplog.text

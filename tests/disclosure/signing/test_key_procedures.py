@@ -454,7 +454,7 @@ def test_restoring_same_database_twice_starts_new_log_each_time(application: Fla
             append_and_sign(application, 2)
             db.session.remove()
             copy.backup(running)
-            assert f"goes on as {code}" in run("log", "succeed", "--restored").output
+            assert f"successor log {code}" in run("log", "succeed", "--restored").output
     append_and_sign(application)
     assert head().size == 2 + check_initial_state_entries("QH-3")
 

@@ -182,7 +182,7 @@ def test_forked_tree_is_not_signed_until_repaired(inside: Flask, signed: list[Lo
     assert sign_due(inside) == 0
     assert heads() == signed
     assert alarms() == [("fork", True)], "said once"
-    assert any("nothing is signed" in what for what in findings())
+    assert any("signing stopped" in what for what in findings())
     for level, digest in right:
         execute_without_triggers(
             'UPDATE log_node SET hash = :h WHERE level = :l AND "index" = 0', h=digest, l=level
@@ -364,7 +364,7 @@ def test_signer_recovers_from_crash_at_any_step(
 # -- doctor ------------------------------------------------------------------------------------------------
 
 BROKEN = {
-    "another root": ("UPDATE log_checkpoint SET root = :x", {"x": bytes(32)}, "make another root"),
+    "another root": ("UPDATE log_checkpoint SET root = :x", {"x": bytes(32)}, "do not match the signed root"),
     "another note": (
         "UPDATE log_checkpoint SET note = replace(note, 'log/QH', 'log/QX')",
         {},
@@ -392,7 +392,7 @@ def test_doctor_reports_entries_left_unsigned(signed: list[LogCheckpoint], clock
     disclose(2)
     assert findings() == []
     clock.move_to(clock.now() + signing_queries.PATIENCE * 2)
-    assert [what for what in findings() if "2 entries wait" in what]
+    assert [what for what in findings() if "2 entries have been waiting" in what]
 
 
 def test_signed_log_passes_integrity_checks(signed: list[LogCheckpoint]) -> None:

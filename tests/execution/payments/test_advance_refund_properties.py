@@ -25,7 +25,7 @@ from support.rewind import DatabaseSnapshot
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 
-SKIPPED = ("has no printed sheet", "cycle.carry without a motion of the council")
+SKIPPED = ("has no printable sheet", "cycle.carry was performed without a motion of the council")
 """What `doctor` says of steps that the makers leave out."""
 
 

@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def run_integrity_checks() -> list[Finding]:
     """What every package's checks find; the maker carries the council's motions itself, without a session, and prints nothing."""
     found = [f for module in registry.modules("integrity") for check in module.CHECKS for f in check()]
-    return [f for f in found if f.check != "7 council votes" and "no printed sheet" not in f.what]
+    return [f for f in found if f.check != "7 council votes" and "no printable sheet" not in f.what]
 
 
 def check_after_corruption(*statements: str) -> list[str]:
@@ -44,16 +44,16 @@ def test_doctor_passes_closed_project_and_reports_each_corruption(works: Works) 
     assert run_integrity_checks() == []
     for expected, statement in (
         ("account pool holds", "UPDATE ledger_account SET balance = balance + 1 WHERE kind = 'pool'"),
-        ("add up to", "UPDATE posting SET amount = amount + 1 WHERE act = 'settle'"),
-        ("is not disclosed", "UPDATE posting SET amount = amount + 1 WHERE act = 'contract'"),
-        ("one before it is missing", "DELETE FROM posting WHERE number = 2"),
-        ("no movement of the ledger", "UPDATE posting SET act = 'gift' WHERE act = 'pay'"),
+        ("its postings add up to", "UPDATE posting SET amount = amount + 1 WHERE act = 'settle'"),
+        ("public log or differs", "UPDATE posting SET amount = amount + 1 WHERE act = 'contract'"),
+        ("previous posting is missing", "DELETE FROM posting WHERE number = 2"),
+        ("not a permitted transfer", "UPDATE posting SET act = 'gift' WHERE act = 'pay'"),
         (
-            "not carried by three people",
+            "verified and released by three people",
             "UPDATE payment_request SET released_by = verified_by WHERE number = 2",
         ),
-        ("used before", "UPDATE payment_request SET invoice_number = 'x'"),
-        ("not in the ledger as released", "UPDATE payment_request SET amount = amount + 1 WHERE number = 1"),
+        ("used more than once", "UPDATE payment_request SET invoice_number = 'x'"),
+        ("released amount differs", "UPDATE payment_request SET amount = amount + 1 WHERE number = 1"),
         ("without a released request", "UPDATE payment_request SET state = 'returned' WHERE number = 1"),
         (
             "inspected and verified by three",
@@ -61,11 +61,11 @@ def test_doctor_passes_closed_project_and_reports_each_corruption(works: Works) 
         ),
         ("not co-signed by another", "UPDATE acceptance SET cosigned_by = NULL"),
         ("weights", "UPDATE milestone SET weight = weight - 1 WHERE number = 1"),
-        ("payment plan passes", "UPDATE milestone SET amount = amount + 500000 WHERE number = 1"),
-        ("not what was resolved", "UPDATE project SET approved = approved + 1"),
-        ("pass the cap", "UPDATE project SET cap = approved - 1"),
-        ("never let it go", "UPDATE notice_subject SET released_at = NULL"),
-        ("does not count its answers", "UPDATE evaluation SET yes = yes + 1"),
+        ("payment plan exceeds", "UPDATE milestone SET amount = amount + 500000 WHERE number = 1"),
+        ("differ from the approved amount", "UPDATE project SET approved = approved + 1"),
+        ("exceeds its cap", "UPDATE project SET cap = approved - 1"),
+        ("notice took effect", "UPDATE notice_subject SET released_at = NULL"),
+        ("differ from its answers", "UPDATE evaluation SET yes = yes + 1"),
     ):
         found = check_after_corruption(statement)
         assert any(expected in what for what in found), (expected, found)

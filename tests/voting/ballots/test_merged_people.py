@@ -119,7 +119,7 @@ def test_merge_must_keep_person_who_voted_and_preserves_cast_ballots(story: Voti
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         join(CLOCK_ACTOR, kept, double, now)
     assert "twice" not in merge_people(voting, "resident40", "resident39")
-    assert f"twice on the frozen roll of {voting.round.code}" in merge_people(
+    assert f"on the frozen roll of {voting.round.code} twice" in merge_people(
         voting, "resident38", "resident37"
     )
     assert queries.turnout(voting.round.id) == {"letter_code": 3}
@@ -127,7 +127,7 @@ def test_merge_must_keep_person_who_voted_and_preserves_cast_ballots(story: Voti
 
 def test_merged_duplicates_household_keeps_its_ballot(story: VotingScenario) -> None:
     voting = open_round(story, unit="household")
-    assert "twice on the frozen roll" in merge_people(voting, "resident01", "resident39")
+    assert "still on the frozen roll" in merge_people(voting, "resident01", "resident39")
     voting.cast("resident40", voting.codes[0])
     assert queries.turnout(voting.round.id) == {"web": 1}
 

@@ -496,7 +496,7 @@ def test_doctor_reports_inserted_code_vote_without_code_and_missing_key(
                 used=False,
             )
         )
-    assert ["are not those printed" in found.what for found in code_integrity.codes()] == [True]
+    assert ["differ from those printed" in found.what for found in code_integrity.codes()] == [True]
     with begin_write():
         db.session.execute(text("DROP TRIGGER roll_mark_by_code_insert"))
         db.session.execute(
@@ -506,9 +506,9 @@ def test_doctor_reports_inserted_code_vote_without_code_and_missing_key(
             ),
             {"two": two},
         )
-    assert ["1 marks by letter_code" in found.what for found in code_integrity.marks()] == [True]
+    assert ["1 of the votes by letter_code" in found.what for found in code_integrity.marks()] == [True]
     (voting.app.extensions["settings"].keys / "codes-1.key").unlink()
-    assert any("key of voting codes is gone" in found.what for found in code_integrity.codes())
+    assert any("(codes-1.key) is missing" in found.what for found in code_integrity.codes())
 
 
 def test_voting_code_key_is_private_file_outside_database(voting: VotingScenario, letter: str) -> None:

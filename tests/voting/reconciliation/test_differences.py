@@ -365,4 +365,4 @@ def test_doctor_reports_voter_with_both_sealed_and_paper_ballot(voting: VotingSc
         "INSERT INTO sealed_ballot (round_id, entry_id, sealed, salt) SELECT round_id, entry_id, x'00', x'00' "
         "FROM roll_mark",
     )
-    assert doctor(voting) == ["round FT-LH-2026-R1: 1 sealed ballots of voters who handed in paper"]
+    assert doctor(voting) == ["round FT-LH-2026-R1: electronic ballots remain for 1 of its paper voters"]

@@ -203,7 +203,7 @@ def run_import_command(story: VotingScenario, tmp_path: Path, text: str) -> Resu
 
 def test_importing_same_file_again_names_existing_round(story: VotingScenario, tmp_path: Path) -> None:
     outputs = [run_import_command(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
-    assert ["here already" in output for output in outputs] == [False, False, True]
+    assert ["already imported" in output for output in outputs] == [False, False, True]
     assert "as FT-LH-I1;" in outputs[2]
 
 

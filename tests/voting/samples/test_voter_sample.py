@@ -203,8 +203,8 @@ def test_doctor_reports_voters_left_out_of_sample_draw(closed: VotingScenario) -
     db.session.rollback()
     db.session.expire_all()
     messages = [finding.what for finding in trustee_integrity.samples()]
-    assert any("not drawn over the round's marks" in what for what in messages)
-    assert any("others are asked" in what for what in messages)
+    assert any("not drawn from everyone who voted" in what for what in messages)
+    assert any("differ from those drawn" in what for what in messages)
 
 
 def test_one_answer_applies_to_all_pending_samples(closed: VotingScenario, client: Any, sign_in: Any) -> None:

@@ -403,7 +403,7 @@ def test_doctor_reports_key_left_on_server_after_split(
     path = round_keys.path(kept.round.code)
     path.write_bytes(trustee_mnemonics.combine([shares["moderator"], shares["auditor"]]))
     assert [finding.what for finding in trustee_integrity.keepers()] == [
-        f"round {kept.round.code}: its keepers have the key, yet the server has it too"
+        f"round {kept.round.code}: its key was handed to the trustees, but is still on the server"
     ]
     path.unlink()
     with db.engine.begin() as plain:  # somebody who owns the database took its guards away
@@ -411,7 +411,7 @@ def test_doctor_reports_key_left_on_server_after_split(
         plain.execute(text("UPDATE key_split SET given_up_at = NULL"))
     db.session.rollback()
     db.session.expire_all()
-    assert "it opened while the server had" in next(trustee_integrity.keepers()).what
+    assert "voting opened while the server still had" in next(trustee_integrity.keepers()).what
 
 
 def test_shares_are_not_requested_when_turnout_is_too_low(

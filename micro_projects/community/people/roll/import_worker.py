@@ -37,7 +37,7 @@ def run(app: Flask, stop: Event) -> None:
         try:
             run_pending_imports(app)
         except Exception:
-            log.exception("a roll could not be carried on; tried again when it is left alone")
+            log.exception("could not process the pending roll imports; retrying shortly")
 
 
 def purpose(place: Place) -> str:
@@ -65,7 +65,12 @@ def run_pending_imports(app: Flask) -> int:
             chain = BatchedImport(by or CLOCK_ACTOR, place, key)
             if chain.take():
                 count += 1
-                _run_import(db.session.get_one(RollImport, key), place, by, chain)
+                code = place.code  # unreadable once the transaction has failed
+                try:
+                    _run_import(db.session.get_one(RollImport, key), place, by, chain)
+                except Exception:
+                    log.error("the roll import of community %s failed; retrying in a few minutes", code)
+                    raise
         db.session.rollback()
         with suppress(OSError):  # an unavailable directory is swept later
             pending_files.sweep()
@@ -102,7 +107,11 @@ def _run_import(roll_import: RollImport, place: Place, by: Actor | None, chain: 
         else:
             chain.follow(import_comparison.compare_with_roll(place, lines, by))
     except Refused as refused:
-        log.info("a roll was not taken over: %s %s", place.code, refused.refusal.code)
+        log.info(
+            "the roll import of community %s was rejected (%s); upload the file again",
+            place.code,
+            refused.refusal.code,
+        )
         chain.end(refused.refusal.code)
     else:
         pending_files.drop(file)

@@ -45,7 +45,10 @@ def national_id() -> str:
     except CellError:
         number = ""
     if not number:
-        current_app.logger.warning("city identity: no identity number in claim %s", settings.oidc_claim)
+        current_app.logger.warning(
+            "single sign-on failed: no identity number in claim %s; check MICRO_PROJECTS_OIDC_CLAIM",
+            settings.oidc_claim,
+        )
         raise Refused(NOT_DONE)
     return number
 
@@ -108,14 +111,14 @@ def _call_provider(call: Callable[[], T]) -> T:
     try:
         return call()
     except (AuthlibBaseError, JoseError, RequestException, KeyError, ValueError) as error:
-        current_app.logger.warning("city identity: %s", _describe_error(error))
+        current_app.logger.warning("single sign-on failed: %s", _describe_error(error))
         raise Refused(NOT_DONE) from error
 
 
 def _require_valid_response(condition: object, cause: str) -> None:
     """Log the cause and raise `Refused` (502) unless the provider's response meets the condition."""
     if not condition:
-        current_app.logger.warning("city identity: %s", cause)
+        current_app.logger.warning("single sign-on failed: %s", cause)
         raise Refused(NOT_DONE)
 
 

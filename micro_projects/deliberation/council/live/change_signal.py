@@ -42,7 +42,7 @@ class ChangeSignals:
             handle = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
         except OSError:
             logging.getLogger(__name__).warning(
-                "session bells cannot be opened; every poll asks the database"
+                "could not open %s, so live session pages poll the database; check its permissions", path
             )
             return
         try:
@@ -51,7 +51,7 @@ class ChangeSignals:
             self._marks = mmap.mmap(handle, SLOTS * WIDTH)
         except OSError:
             logging.getLogger(__name__).warning(
-                "session bells cannot be mapped; every poll asks the database"
+                "could not memory-map %s, so live session pages poll the database; check its disk", path
             )
         finally:
             os.close(handle)

@@ -24,12 +24,12 @@ def check_live_state() -> Iterator[Finding]:
     differs from a fresh computation.
     """
     for session in queries.list_without_live_state():
-        yield Finding(CHECK, f"session {session.code}: nothing is kept for those who watch")
+        yield Finding(CHECK, f"session {session.code}: the data for its live view is missing")
     running = select(CouncilSession).where(CouncilSession.state.in_(("checking_in", "open")))
     for session in db.session.scalars(running.order_by(CouncilSession.id)).all():
         row = db.session.get(SessionLive, session.id)
         if row is not None and row.state != canonical.dump(state_updates.state(session)).decode():
-            yield Finding(CHECK, f"session {session.code}: what is shown is not what is kept")
+            yield Finding(CHECK, f"session {session.code}: its live view differs from its records")
 
 
 def check_speeches() -> Iterator[Finding]:
@@ -46,7 +46,7 @@ def check_speeches() -> Iterator[Finding]:
         .where(Speech.given_at.is_not(None), ~was_present)
     )
     for code, number in db.session.execute(query):
-        yield Finding(CHECK, f"speech {number} of session {code}: somebody spoke who was not there")
+        yield Finding(CHECK, f"speech {number} of session {code}: the speaker was absent")
     unfinished = (
         select(SubjectRow.code, Speech.number)
         .join(SubjectRow, SubjectRow.id == Speech.session_id)
@@ -54,7 +54,9 @@ def check_speeches() -> Iterator[Finding]:
         .where(Speech.ended_at.is_(None), Speech.withdrawn_at.is_(None), CouncilSession.state != "open")
     )
     for code, number in db.session.execute(unfinished):
-        yield Finding(CHECK, f"speech {number} of session {code}: it did not end with the session")
+        yield Finding(
+            CHECK, f"speech {number} of session {code}: unfinished although the session is not open"
+        )
 
 
 def paused() -> Iterator[Finding]:
@@ -68,9 +70,9 @@ def paused() -> Iterator[Finding]:
     )
     query = select(SubjectRow.code, Speech.number).join(SubjectRow, SubjectRow.id == Speech.session_id)
     for code, number in db.session.execute(query.where(Speech.paused_at.is_not(None), ~has_running_point)):
-        yield Finding(CHECK, f"speech {number} of session {code}: it waits, and nothing is heard before it")
+        yield Finding(CHECK, f"speech {number} of session {code}: paused without a running point of order")
     by_recused = query.join(
         Recusal, and_(Recusal.item_id == Speech.item_id, Recusal.person_id == Speech.person_id)
     ).where(Speech.given_at > Recusal.at)
     for code, number in db.session.execute(by_recused):
-        yield Finding(CHECK, f"speech {number} of session {code}: of somebody who had stood aside")
+        yield Finding(CHECK, f"speech {number} of session {code}: the speaker was recused")

@@ -42,14 +42,16 @@ def one_on_a_seat() -> Iterator[Finding]:
         )
     )
     for number, place_id in db.session.execute(query):
-        yield Finding(SEATS, f"seat {number} of place {place_id}: two members at the same time")
+        yield Finding(SEATS, f"seat {number} of area {place_id} is held by two members at the same time")
 
 
 def vacancies() -> Iterator[Finding]:
     """Yield a finding for each seat empty for over a day without a vacancy record, or occupied with one still open."""
     today = now().astimezone(ZONE).date()
     for empty in queries.list_unrecorded_vacancies(today - timedelta(days=1)):
-        yield Finding(SEATS, f"seat {empty.seat_id} is empty since {empty.since_on}, and no vacancy says so")
+        yield Finding(
+            SEATS, f"seat {empty.seat_id} has been empty since {empty.since_on}, but no vacancy is recorded"
+        )
     sits = exists().where(
         CouncilMember.seat_id == Vacancy.seat_id,
         RoleHolding.id == CouncilMember.holding_id,
@@ -58,7 +60,7 @@ def vacancies() -> Iterator[Finding]:
     )
     query = select(Vacancy.seat_id, Vacancy.since_on).where(Vacancy.filled_at.is_(None), sits)
     for seat_id, since in db.session.execute(query):
-        yield Finding(SEATS, f"seat {seat_id}: vacant since {since}, although a member has come")
+        yield Finding(SEATS, f"seat {seat_id} is recorded as vacant since {since}, but has been filled")
 
 
 def set_by_motion() -> Iterator[Finding]:
@@ -92,4 +94,7 @@ def reported() -> Iterator[Finding]:
     query = select(earlier.code).join(CouncilSession, CouncilSession.id == earlier.id)
     query = query.where(CouncilSession.form == "committee", decided, ~listed, ~heard, met_since)
     for code in db.session.scalars(query):
-        yield Finding(COMMITTEE, f"session {code}: the council met since, and was not told what it decided")
+        yield Finding(
+            COMMITTEE,
+            f"committee session {code}: its decisions were not reported to the next council session",
+        )

@@ -115,7 +115,7 @@ def assert_doctor_finds_missing_report_and_motion() -> None:
         for finding in check()
     ]
     assert len(messages) == 2, messages
-    assert "was not told" in messages[0]
+    assert "were not reported" in messages[0]
     assert "without a motion" in messages[1]
 
 

@@ -55,7 +55,7 @@ def test_legacy_session_gets_live_state_row(council: Council, waiting: FakeAgend
     client = council.app.test_client()
     assert client.get(f"{AT}/projector").status_code == 404
     assert [f.what for f in live_integrity.check_live_state()] == [
-        "session FT-LH-2026-S01: nothing is kept for those who watch"
+        "session FT-LH-2026-S01: the data for its live view is missing"
     ]
     with begin_write() as now:
         state_updates.write_missing(now)
@@ -380,6 +380,6 @@ def test_doctor_detects_live_state_mismatch(council: Council, waiting: FakeAgend
         )
     messages = [f.what for f in (*live_integrity.check_live_state(), *live_integrity.check_speeches())]
     assert [w.split(":")[1].strip() for w in messages] == [
-        "what is shown is not what is kept",
-        "somebody spoke who was not there",
+        "its live view differs from its records",
+        "the speaker was absent",
     ]

@@ -343,7 +343,7 @@ def test_the_doctor_sees_a_seat_taken_twice_or_left_empty(council: Council) -> N
         db.session.execute(text(f"UPDATE council_member SET seat_id = {seats[1]} WHERE seat_id = {seats[2]}"))
     two, empty = findings()
     assert "seat 1" in two
-    assert f"seat {seats[2]} is empty" in empty
+    assert f"seat {seats[2]} has been empty" in empty
 
 
 @pytest.mark.parametrize("why", ["resigned", "deceased"])
