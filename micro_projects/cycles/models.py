@@ -33,6 +33,8 @@ class Cycle(IsSubject, HasState, Base):
     """SHA-256 of `pack_json`, set when the cycle opens."""
     batch: Mapped[int] = mapped_column(default=1, server_default="1")
     """The number within the year, from 1."""
+    deliberation_requested_at: Mapped[datetime | None]
+    """Since when a council session, instead of a summary, closes its open discussion."""
 
     @hybrid_property
     def ordinal(self) -> int:
