@@ -85,11 +85,11 @@ def _render_sheet_page(
     page = render_template(
         "assisted_service/sheet.html",
         place=community,
-        p=proposal,
+        proposal=proposal,
         is_open=proposal.state in OPEN_TO_SUPPORT,
         needed=proposal_queries.cycle_of(proposal).pack.seconders,
-        typed=names_text,
-        read=lines,
+        names_text=names_text,
+        lines=lines,
         extra=format_refusal_lines(refused),
         entered=request.args.get("entered", type=int),
     )

@@ -62,7 +62,7 @@ def _render_search_page(place: str, search_text: str = "", **context: Any) -> st
     community = get_managed_community(place)
     as_worker = is_worker(get_actor(), community.path)
     return render_template(
-        "assisted_service/counter.html", place=community, typed=search_text, works=as_worker, **context
+        "assisted_service/counter.html", place=community, query=search_text, is_worker=as_worker, **context
     )
 
 
@@ -140,10 +140,10 @@ def _render_resident_page(place: str, code: str, refused: Refused | None = None)
     page = render_template(
         "assisted_service/person.html",
         place=community,
-        who=resident,
+        resident=resident,
         other_grids=households.other_grids(resident.entry) if "done" in request.args else [],
-        open=service_options.list_option_groups(community, resident, now(), more="more" in request.args),
-        most=queries.MOST,
+        groups=service_options.list_option_groups(community, resident, now(), more="more" in request.args),
+        max_options=queries.MOST,
         extra=format_refusal_lines(refused),
         seconded=request.args.get("seconded", ""),
     )

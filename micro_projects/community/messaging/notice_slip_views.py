@@ -101,11 +101,11 @@ def _render_slips_page(community: Place, extra: Sequence[str] = ()) -> str:
     return render_template(
         "community/messaging/slips.html",
         place=community,
-        open=notice_slip_queries.list_pending_slips([community.path], now()),
+        pending_slips=notice_slip_queries.list_pending_slips([community.path], now()),
         batches=notice_slip_queries.batches(community.id, now()),
-        said=lambda announcement: notice_slips.format_announcement(announcement, language()),
+        format_announcement=lambda announcement: notice_slips.format_announcement(announcement, language()),
         personal=undelivered.list_undelivered([community.path], now()),
-        most=rules.SLIPS,
+        max_slips=rules.SLIPS,
         extra=extra,
     )
 

@@ -54,7 +54,7 @@ def choose() -> Any:
         return render_template(
             "community/messaging/choose.html",
             form=form,
-            open=available,
+            enabled_channels=available,
             extra=format_refusal_lines(refused) if refused else None,
         )
 
@@ -130,11 +130,11 @@ def _render_log(refused: Refused | None) -> str:
     return render_template(
         "community/messaging/log.html",
         counts=queries.counts(since, paths),
-        given_up=given_up[:MOST],
-        more=len(given_up) > MOST,
+        failed_messages=given_up[:MOST],
+        has_more=len(given_up) > MOST,
         channels=rules.CHANNELS | {rules.ROBOT: rules.GROUP, rules.PAPER: rules.SLIP},
         states=rules.STATES,
-        open=queries.channels(),
+        enabled_channels=queries.channels(),
         health=health.list_states(),
         sees_all=paths is None,
         tests=queries.list_tests(actor.id, now() - timedelta(days=1)),

@@ -74,9 +74,9 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
         terms=terms,
         roles=rules.ROLES,
         extra=forms.get("extra", {}),
-        sends=activation_queries.open_channels(),
-        without=len(activation_queries.own_officials(get_actor(), place.path, now())),
-        helped=_find_resettable_tokens(place, terms),
+        can_send=activation_queries.open_channels(),
+        without_account=len(activation_queries.own_officials(get_actor(), place.path, now())),
+        resettable_tokens=_find_resettable_tokens(place, terms),
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **page_forms,
     )
@@ -193,8 +193,8 @@ def _render_close_confirmation(place: Place, person_id: int) -> str:
         "community/people/close_account.html",
         place=place,
         person=queries.persons([person_id])[0],
-        theirs=db.session.get(Account, person_id),
-        were=activation_queries.list_past_and_present_places(person_id),
+        target_account=db.session.get(Account, person_id),
+        places=activation_queries.list_past_and_present_places(person_id),
     )
 
 

@@ -35,7 +35,7 @@ def sign_in() -> Any:
 def _render_sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
-    return render_template("community/people/sign_in.html", form=form, by_city=has_sso)
+    return render_template("community/people/sign_in.html", form=form, has_sso=has_sso)
 
 
 @bp.post("/sign-in")

@@ -30,7 +30,7 @@ def map_page(place: str) -> Any:
         map=map_queries.in_force(community.id),
         editions=map_queries.all_editions(community.id),
         may_import=may(get_actor_or_none(), "places.import_map", community.id, community.path),
-        done=request.args.get("done", type=int),
+        imported_edition=request.args.get("done", type=int),
     )
 
 

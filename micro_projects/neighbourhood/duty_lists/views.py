@@ -49,11 +49,11 @@ def list_page(place: str, kind: str) -> Any:
         "neighbourhood/duty_lists/list.html",
         place=area,
         kind=kind,
-        standing=current,
+        current=current,
         lines=rows,
         ratings=queries.ratings([row.code for row in rows]) if kind == "services" else {},
         rules=rules,
-        may_bring=may(get_actor_or_none(), actions.ACTS[kind], area.id, area.path),
+        may_import=may(get_actor_or_none(), actions.ACTS[kind], area.id, area.path),
     )
 
 
@@ -101,8 +101,8 @@ def _render_line_page(code: str, form: Rating, refused: Refused | None = None) -
         edition=edition,
         place=place,
         rules=rules,
-        rated=queries.ratings([code]).get(code, {}),
-        gone=is_removed,
+        ratings=queries.ratings([code]).get(code, {}),
+        is_removed=is_removed,
         form=form if home and edition.kind == "services" and not is_removed else None,
         extra=format_refusal_lines(refused),
     )
@@ -164,12 +164,12 @@ def _preview_or_publish(
             place=area,
             kind=kind,
             rules=rules,
-            brought=preview,
-            would=preview_page.build_previews(unconfirmed.would),
+            file_preview=preview,
+            log_entries=preview_page.build_previews(unconfirmed.would),
             changed=unconfirmed.changed,
             fields=[("token", token), (SEEN, unconfirmed.digest)],
             token=token,
-            here=request.path,
+            action_url=request.path,
         )
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
@@ -203,8 +203,8 @@ def _render_upload_page(
         form=form or ListFile(None),
         faults=faults[:MOST_FAULTS],
         count=len(faults),
-        asked=questions,
+        column_questions=questions,
         token=token,
         title=_("换成新的一版：%(list)s", list=_(rules.KINDS[kind])),
-        here=url_for("neighbourhood.bring", place=place.code, kind=kind),
+        action_url=url_for("neighbourhood.bring", place=place.code, kind=kind),
     )

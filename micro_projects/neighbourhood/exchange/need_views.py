@@ -92,24 +92,24 @@ def _render_need_page(code: str, refused: Refused | None = None, **submitted_for
         need=row,
         place=db.session.get_one(Place, row.place_id),
         taker=taker,
-        own=is_owner,
-        helps=is_assisting,
-        words=queries.decrypt_need_text(row)
+        is_owner=is_owner,
+        is_assisting=is_assisting,
+        description=queries.decrypt_need_text(row)
         if is_owner or is_staff or (is_taker and row.state == "taken")
         else "",
-        course=history,
+        history=history,
         proposal=_find_visible_proposal(
             row, can_see_draft=is_owner or (actor is not None and is_worker(actor, row.path))
         ),
         rules=rules,
         extra=format_refusal_lines(refused),
-        told=next(iter(submitted_forms), ""),
+        submitted_form=next(iter(submitted_forms), ""),
         forms=_build_forms(
             row, submitted_forms, is_staff=is_staff, is_taker=is_taker, can_reply=is_owner or is_assisting
         ),
         takers=queries.takers(actor.id, row, now()) if actor and is_claimable and not is_owner else (),
         unclaimed=unclaimed,
-        no_proposal=queries.why_no_proposal(row, now()) if unclaimed else None,
+        proposal_obstacle=queries.why_no_proposal(row, now()) if unclaimed else None,
     )
 
 

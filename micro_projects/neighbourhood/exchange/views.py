@@ -43,8 +43,8 @@ def exchange(place: str) -> Any:
         "neighbourhood/exchange/exchange.html",
         place=community,
         page=page,
-        part=tab,
-        here=page_url,
+        tab=tab,
+        list_url=page_url,
         next_url=f"{page_url}?show={tab}&after={page.next_key}" if page.next_key else "",
         offers=queries.offers(community.id, at),
         partners=queries.organisations(partner_stats),
@@ -55,7 +55,7 @@ def exchange(place: str) -> Any:
         topics=f"{topic}\n轮值副主席：{deputy}" if deputy else topic,  # zh only
         session=queries.assembly(community.id, topic) if partner_stats else None,
         may_convene=bool(partner_stats) and may(actor, "session.convene", community.id, community.path),
-        helps=not is_on_roll and may(actor, "need.help", community.id, community.path),
+        is_assisting=not is_on_roll and may(actor, "need.help", community.id, community.path),
         may_draft=may(actor, "partner.draft", community.id, community.path),
     )
 
@@ -139,15 +139,15 @@ def _render_partner_page(
         "neighbourhood/exchange/partner.html",
         partner=row,
         place=db.session.get_one(Place, row.place_id),
-        own=is_representative,
+        is_representative=is_representative,
         offers=queries.offers_of(row.id),
         page=paging.page(queries.done_by(row.id, paging.after_id(), paging.SIZE + 1), lambda need: need.id),
         after=paging.after_id(),
         rules=rules,
         extra=format_refusal_lines(refused),
-        resource=(resource or forms.Resource()) if is_representative and in_force else None,
-        ending=(ending or forms.EndAgreementForm()) if can_end else None,
-        told="ending" if ending else "resource" if resource else "",
+        resource_form=(resource or forms.Resource()) if is_representative and in_force else None,
+        ending_form=(ending or forms.EndAgreementForm()) if can_end else None,
+        submitted_form="ending" if ending else "resource" if resource else "",
     )
 
 

@@ -57,9 +57,9 @@ def indicators(place: str, year: int) -> Any:
         "neighbourhood/indicators/place.html",
         place=community,
         year=year,
-        heads=[head for head, _figures in columns],
+        headings=[head for head, _figures in columns],
         rows=rows,
-        parts=_group_turnout_cells(queries.cells(place, year)),
+        turnout_groups=_group_turnout_cells(queries.cells(place, year)),
     )
 
 
@@ -75,7 +75,9 @@ def compared(year: int) -> Any:
         years=queries.years(),
         indicators=columns,
         rows=[(row, [row.figures.value(indicator) for indicator in columns]) for row in rows],
-        whole=[combine_figures(row.figures for row in rows).value(indicator) for indicator in columns],
+        district_totals=[
+            combine_figures(row.figures for row in rows).value(indicator) for indicator in columns
+        ],
     )
 
 

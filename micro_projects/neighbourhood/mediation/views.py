@@ -162,14 +162,14 @@ def _render_case_page(token: str, refused: Refused | None = None, **submitted_fo
     return secret_page(
         "mediation.html",
         case=row,
-        party=is_party,
-        course=history,
+        is_party=is_party,
+        history=history,
         code=base32.grouped(history[0].code, rules.CODE_GROUP) if row.state == "requested" else "",
-        asked=is_party and own_part.said is None and not case.is_in_person,
+        awaits_answer=is_party and own_part.said is None and not case.is_in_person,
         in_person=case.is_in_person,
         proposed=next((line.by for line in reversed(history) if line.act == "propose"), ""),
         extra=format_refusal_lines(refused),
-        told=next(iter(submitted_forms), ""),
+        submitted_form=next(iter(submitted_forms), ""),
         forms=_build_forms(case) | submitted_forms,
     )
 

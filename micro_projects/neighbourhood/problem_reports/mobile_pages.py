@@ -54,12 +54,12 @@ def page(matter: ServiceRequest, who: Actor) -> str:
     record_version(queries.get_history_version(history))
     return render_template(
         "neighbourhood/problem_reports/phone.html",
-        matter=matter,
-        turns=[entry for entry in reports if entry.id not in hidden],
+        service_request=matter,
+        reports=[entry for entry in reports if entry.id not in hidden],
         form=Answer(formdata=None),
         rules=rules,
-        handles=is_handler,
-        helps=not is_handler and is_asked_to_assist(who, matter, history),
+        is_handler=is_handler,
+        is_assisting=not is_handler and is_asked_to_assist(who, matter, history),
         sentence=for_phone(log_entries.ANSWERED, matter=matter.code),
         **phone(),
     )

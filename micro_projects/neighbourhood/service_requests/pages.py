@@ -162,34 +162,34 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     # the base template shows the error and the typed input
     is_form_gone = not submitted_name and bool(sent.keys() - {"extra", "contact"})
     return {
-        "matter": matter,
-        "about": _describe_subject(matter),
+        "service_request": matter,
+        "subject": _describe_subject(matter),
         "neighbours": neighbours,
         "positions": positions.load_positions(matter)
         if viewer.handles or "part" in available_forms
         else None,
-        "life": timeline.build_timeline(matter),
+        "timeline_steps": timeline.build_timeline(matter),
         "in_charge": clusters.in_charge(matter, now) if matter.kind == "signal" else (),
         "steps": list(problem_report_rules.STEPS.values()),
         "step_at": problem_report_rules.step_at(matter.state),
         "sentence": describe_status(matter, mine=viewer.reporter is not None),
-        "course": history,
+        "history": history,
         "category": duty_list_queries.line(matter.line_id) if "category" in available_forms else None,
         "dangerous": matter.topic == "danger"
         or any(problem_report_rules.suggests_danger(event.words) for event in history[:1]),
-        "look": viewer,
+        "viewer": viewer,
         "own_answer": own_answer,
         "answered": answered,
         "resident": helped(request.values.get("resident")) if viewer.helper else None,
         "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
         "others": others,
         "others_cut": len(others) >= queries.MOST_ALIKE,
-        "unseen": has_unreviewed,
+        "has_unreviewed": has_unreviewed,
         "code": guest_reporters.code_of(viewer.reporter.id)
         if _acts_for_other_reporter(viewer) and viewer.reporter
         else "",
         "offers": available_forms | {name: form for name, form in sent.items() if name in available_forms},
-        "told": submitted_name,
+        "submitted_form": submitted_name,
         "extra": () if is_form_gone else sent.get("extra", ()),
         "contact": sent.get("contact"),
         "rules": rules,
@@ -304,8 +304,8 @@ def list_page(lines: Any, part: str, here: str, **more: Any) -> dict[str, Any]:
     """Build the template context shared by all service request lists, including the next-page URL."""
     return {
         "page": lines,
-        "part": part,
-        "here": here,
+        "status_filter": part,
+        "list_url": here,
         "rules": rules,
         "next_url": f"{here}?{'show=' + part + '&' if part else ''}after={lines.next_key}"
         if lines.next_key

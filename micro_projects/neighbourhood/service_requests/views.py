@@ -69,7 +69,7 @@ def of_project(code: str) -> Any:
     page = paging.page(rows, key=lambda line: line.matter.id)
     page_url = url_for("neighbourhood.of_project", code=code)
     return render_template(
-        "neighbourhood/project.html", **list_page(page, status_filter, page_url, about=project)
+        "neighbourhood/project.html", **list_page(page, status_filter, page_url, project=project)
     )
 
 
@@ -163,5 +163,5 @@ def _render_report_page(project: Project, form: forms.Report, extra: Any = ()) -
     """Render the report form with the project's recent open service requests."""
     lines = page_queries.of_subject(project.id, "open", 0, 5)
     return render_template(
-        "neighbourhood/report.html", about=project, form=form, extra=extra, lines=lines, rules=rules
+        "neighbourhood/report.html", project=project, form=form, extra=extra, lines=lines, rules=rules
     )

@@ -104,7 +104,7 @@ def sent_code(place: str, token: str) -> Any:
         place=area,
         person=person,
         code=activation_queries.last_code(person.id),
-        reached=person.id in activation_queries.reached_by([person.id]),
+        is_reachable=person.id in activation_queries.reached_by([person.id]),
     )
 
 
@@ -135,12 +135,12 @@ def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
         "community/people/activation/slips.html",
         place=place,
         officials=officials,
-        named=activation_rules.NAMED,
+        max_rows=activation_rules.NAMED,
         reachable=len(activation_queries.reached_by(waiting)),
         sent=request.args.get("sent", 0, int),
         residents=activation_queries.resident_count(place.id, now()),
-        seen=activation_queries.newest(place.id),
-        most=activation_rules.MOST,
+        version=activation_queries.newest(place.id),
+        max_slips=activation_rules.MOST,
         roles=rules.ROLES,
         extra=extra,
     )

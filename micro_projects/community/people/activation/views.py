@@ -46,7 +46,7 @@ def activate() -> Any:
         try:
             slip = _look_up_code(form.code.data)
             if isinstance(slip, PersonRequest):
-                return render_template("community/people/requests/followed.html", asked=slip)
+                return render_template("community/people/requests/followed.html", application=slip)
         except Refused as refused:
             form.code.errors, status = [format_refusal(refused)], refused.refusal.status
         else:

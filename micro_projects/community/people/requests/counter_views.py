@@ -71,17 +71,17 @@ def _render_request_page(
     return render_template(
         "community/people/requests/decide.html",
         place=place,
-        asked=pending_request,
-        typed=form_data,
-        what=rules.KINDS[pending_request.kind],
-        known=request_queries.load_requester_details(local_entry.person_id) if local_entry else None,
+        application=pending_request,
+        submitted=form_data,
+        kind_label=rules.KINDS[pending_request.kind],
+        on_record=request_queries.load_requester_details(local_entry.person_id) if local_entry else None,
         phone_changed_at=request_queries.find_recent_phone_change(person_id, pending_request.asked_at)
         if person_id
         else None,
         home=home,
         other_grids=households.other_grids(local_entry, home[0]) if local_entry and home and home[1] else [],
         registered=person_id is not None,
-        cannot=obstacles,
+        obstacles=obstacles,
         form=form,
         extra=[] if extra == obstacles else extra or [],
     )

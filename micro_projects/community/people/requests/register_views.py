@@ -162,7 +162,7 @@ def _handle_address_form(identity: Newcomer, code: str) -> Any:
         return render_template(
             "community/people/requests/address.html",
             form=form,
-            only=sole_community,
+            sole_community=sole_community,
             extra=format_refusal_lines(refused),
         )
 

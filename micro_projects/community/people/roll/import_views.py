@@ -81,8 +81,8 @@ def _render_upload_page(
         place=community,
         form=form,
         faults=lines[:MOST_FAULTS],
-        more=len(lines) - MOST_FAULTS,
-        asked=questions,
+        unlisted_count=len(lines) - MOST_FAULTS,
+        column_questions=questions,
         token=token,
     )
     return page, status
@@ -128,19 +128,19 @@ def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: R
         "community/people/roll/roll_confirm.html",
         place=renewal.place,
         form=ConfirmRoll(formdata=None, token=token, shown=renewal.digest()),
-        found=comparison,
-        comes=may_transfer,
+        comparison=comparison,
+        may_transfer=may_transfer,
         arrivals=renewal.arrivals,
-        new=len(comparison.new) - (0 if may_transfer else len(renewal.arrivals)),
+        new_count=len(comparison.new) - (0 if may_transfer else len(renewal.arrivals)),
         partial=len(comparison.gone) * 5 > roll_size,
-        there=roll_size,
+        roll_size=roll_size,
         children=len(parsed.children),
         outdated=renewal.outdated,
         in_office=renewal.in_office,
         guesses=[note(warning) for warning in renewal.guesses()],
-        doubts=[note(warning) for warning in renewal.doubts()],
-        shown=parsed.shown,
-        most=MOST_NAMED,
+        household_warnings=[note(warning) for warning in renewal.doubts()],
+        file_preview=parsed.shown,
+        max_rows=MOST_NAMED,
         masked=public_name,
         extra=format_refusal_lines(refused),
     )
@@ -215,8 +215,8 @@ def roll_under_way(place: str, code: str) -> Any:
     return render_template(
         "community/people/roll/roll_under_way.html",
         place=community,
-        one=roll_import,
-        why=format_refusal_lines(Refused(_REFUSALS_BY_CODE.get(roll_import.why, ROLL_BROKEN_OFF)))
+        roll_import=roll_import,
+        errors=format_refusal_lines(Refused(_REFUSALS_BY_CODE.get(roll_import.why, ROLL_BROKEN_OFF)))
         if roll_import.why
         else [],
     )

@@ -45,7 +45,7 @@ def find_on_roll(place: str) -> Any:
         code = result.only.entry.code
         return redirect(url_for("people.roll_entry", place=community.code, code=code), 303)
     return render_template(
-        "community/people/roll/found.html", place=community, found=result, typed=search_text
+        "community/people/roll/found.html", place=community, results=result, query=search_text
     )
 
 
@@ -121,10 +121,10 @@ def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
     return render_template(
         "community/people/roll/roll_entry.html",
         place=community,
-        listed=listing,
-        who=search.get_by_code(community.id, code),
-        reached=activation_queries.reached_by([listing.entry.person_id]),
-        helps=bool(
+        listing=listing,
+        resident=search.get_by_code(community.id, code),
+        is_reachable=activation_queries.reached_by([listing.entry.person_id]),
+        may_manage_account=bool(
             activation_queries.helped_by(get_actor(), community.path, [listing.entry.person_id], now())
         ),
         other_grids=households.other_grids(listing.entry) if "done" in request.args else [],

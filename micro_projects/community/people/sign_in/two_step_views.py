@@ -181,9 +181,9 @@ def two_step() -> Any:
     page = render_template(
         "community/people/two_step.html",
         form=form,
-        square=draw_secret_qr_code(two_step_rules.address(form.secret.data, account.login, issuer)),
-        stop=StopTwoStep(formdata=None) if queries.has_two_step(get_actor().id) else None,
-        by_city=bool(current_app.extensions["settings"].oidc_issuer),
+        qr_code=draw_secret_qr_code(two_step_rules.address(form.secret.data, account.login, issuer)),
+        stop_form=StopTwoStep(formdata=None) if queries.has_two_step(get_actor().id) else None,
+        has_sso=bool(current_app.extensions["settings"].oidc_issuer),
     )
     return page, 422 if form.errors else 200
 
