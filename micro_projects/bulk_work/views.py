@@ -47,7 +47,7 @@ def edit_table(code: str, step: str) -> Any:
         return render_template(
             "bulk/preview.html",
             table=table,
-            would=preview_page.build_previews(unseen.would),
+            previews=preview_page.build_previews(unseen.would),
             changed=unseen.changed,
             fields=list_hidden_fields(unseen),
             back_name=BACK,

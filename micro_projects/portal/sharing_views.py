@@ -20,7 +20,7 @@ def pass_on(kind: str, code: str) -> Any:
     """Show the share page for a proposal, notice or round."""
     content = sharing.load_share_content(kind, code, now())
     return render_template(
-        "portal/share.html", one=content, words=sharing.format_share_text(content), kind=kind, code=code
+        "portal/share.html", content=content, words=sharing.format_share_text(content), kind=kind, code=code
     )
 
 

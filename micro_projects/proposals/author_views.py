@@ -138,8 +138,8 @@ def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price
         worker=is_worker(get_actor(), cycle.path),
         listed=get_actor().roll_entry(cycle.place_id) is not None,
         extra=list(extra),
-        p=None,
-        told=price_guidance,
+        proposal=None,
+        price_guidance=price_guidance,
     )
 
 
@@ -199,8 +199,8 @@ def _render_edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), pric
         worker=False,
         listed=True,
         extra=list(extra),
-        p=proposal,
-        told=price_guidance,
+        proposal=proposal,
+        price_guidance=price_guidance,
         copied_from=details.copied_from,
         photos=[file for _number, file in photo_queries.list_photos(proposal.id)]
         if details.has_photos
@@ -264,10 +264,10 @@ def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
     return render_template(
         "proposals/submit.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         text=draft,
         similar=similar_display.lines(similar, get_actor()),
-        marks={address(code): hash_version(version) for code, version in to_second.items()},
+        marks={address(code): (code, hash_version(version)) for code, version in to_second.items()},
         photos=[file for _number, file in photo_queries.list_photos(proposal.id)]
         if details.has_photos
         else [],
@@ -287,10 +287,12 @@ def receipt(code: str) -> Any:
     if details.proposal.number is None:
         status = display.first_sentence(details, None, now())
         return render_template(
-            "proposals/pool_receipt.html", sheet=details, p=details.proposal, status=status
+            "proposals/pool_receipt.html", sheet=details, proposal=details.proposal, status=status
         )
     until = queries.seconding_until(details.cycle)
-    return render_template("proposals/receipt.html", sheet=details, p=details.proposal, until=until, **WORDS)
+    return render_template(
+        "proposals/receipt.html", sheet=details, proposal=details.proposal, until=until, **WORDS
+    )
 
 
 @bp.post("/proposals/<code>/second")
@@ -338,7 +340,7 @@ def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
     require(is_worker(get_actor(), details.proposal.path), rules.NOT_AUTHOR)
     record_version(details.proposal.version)
     return render_template(
-        "proposals/second_for.html", form=form, sheet=details, p=details.proposal, extra=list(extra)
+        "proposals/second_for.html", form=form, sheet=details, proposal=details.proposal, extra=list(extra)
     )
 
 
@@ -348,7 +350,9 @@ def withdrawing(code: str) -> Any:
     """Show the confirmation page for withdrawing a proposal."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
-    return render_template("proposals/withdraw.html", sheet=details, p=details.proposal, form=PlainForm())
+    return render_template(
+        "proposals/withdraw.html", sheet=details, proposal=details.proposal, form=PlainForm()
+    )
 
 
 @bp.post("/proposals/<code>/withdraw")
@@ -391,7 +395,7 @@ def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
         "proposals/appeal.html",
         form=form,
         sheet=details,
-        p=details.proposal,
+        proposal=details.proposal,
         days_owed=display.is_appeal_extended(details, now()),
         extra=list(extra),
         **WORDS,

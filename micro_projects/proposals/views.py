@@ -131,7 +131,7 @@ def version(code: str, number: int) -> Any:
     return render_template(
         "proposals/version.html",
         sheet=details,
-        p=details.proposal,
+        proposal=details.proposal,
         version=new,
         changes=field_changes(*redacted_text.redact_versions([old, new])) if old else [],
         **WORDS,

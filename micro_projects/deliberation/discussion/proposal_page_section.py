@@ -41,8 +41,8 @@ def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Ma
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "deliberation/discussion/_part.html",
-            p=proposal,
-            known=overview.said,
+            proposal=proposal,
+            activity=overview.said,
             visits=overview.visits,
             may_visit=is_deliberating and actor is not None and site_visit_queries.may_plan(actor, proposal),
             at=now,
@@ -80,7 +80,10 @@ def _render_comments(proposal: Proposal, now: datetime) -> Markup:
         return Markup("")
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
-            "deliberation/discussion/_comments.html", p=proposal, comments=comments, commenting=commenting
+            "deliberation/discussion/_comments.html",
+            proposal=proposal,
+            comments=comments,
+            commenting=commenting,
         )
     )
 

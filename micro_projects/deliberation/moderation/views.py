@@ -73,7 +73,7 @@ def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     hidden = review is not None and review.state in rules.HIDING
     return render_template(
         "deliberation/report.html",
-        said=content,
+        content=content,
         own=content.author_id == get_actor().id,
         review=review,
         mine=own_report
@@ -142,7 +142,7 @@ def _render_review_page(
         if photo and words is not None and not photo.is_withheld
         else "",
         review=review,
-        said=content,
+        content=content,
         earlier=review_queries.list_earlier_texts(review, content) if is_author or is_staff else [],
         quoted=review_queries.still_disclosed(review, decisions[False].ground, content.text)
         if may_redact
@@ -171,7 +171,7 @@ def _render_review_page(
         }
         | forms,
         extra=list(extra),
-        told=next(iter(forms), ""),
+        submitted_form=next(iter(forms), ""),
     )
 
 

@@ -52,7 +52,7 @@ def answering(code: str) -> Any:
     return render_template(
         "deliberation/viewpoints/answer.html",
         sheet=page,
-        c=conversation,
+        survey=conversation,
         state=get_survey_status(conversation, now()),
         statement=by_number.get(requested_number) or by_number.get(following.number if following else None),
         skipped=skipped,
@@ -128,7 +128,7 @@ def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> s
     return render_template(
         "deliberation/viewpoints/say.html",
         sheet=page,
-        c=conversation,
+        survey=conversation,
         state=get_survey_status(conversation, now()),
         form=form,
         worker=worker,
@@ -185,7 +185,7 @@ def _render_counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
     return render_template(
         "deliberation/viewpoints/counter.html",
         sheet=page,
-        c=conversation,
+        survey=conversation,
         state=get_survey_status(conversation, now()),
         statements=queries.statements(conversation.id),
         ticked=_read_answers() if request.method == "POST" else {},

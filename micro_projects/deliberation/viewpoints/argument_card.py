@@ -31,7 +31,7 @@ def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Ma
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "deliberation/viewpoints/_part.html",
-            p=proposal,
+            proposal=proposal,
             sides=argument_queries.card(rows),
             words=rules.SIDES,
             speaking=may_speak,

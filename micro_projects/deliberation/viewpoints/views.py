@@ -103,9 +103,9 @@ def conversation(code: str) -> Any:
     return render_template(
         "deliberation/viewpoints/conversation.html",
         sheet=sheet,
-        c=survey,
+        survey=survey,
         state=get_survey_status(survey, at),
-        shown=display,
+        results=display,
         picture=picture(display.sizes) if display else None,
         heads=[(_(name), "number") for name in NAMES[: len(display.sizes)]] if display else [],
         names=NAMES,

@@ -24,7 +24,7 @@ def check(log: str, index: int) -> Any:
         "disclosure/check.html",
         log=row,
         index=index,
-        there=index < row.size,
+        entry_exists=index < row.size,
         words=WORDS,
         script_words={language(): assets.get_messages(language())},
         script_hash=assets.script_hash(),

@@ -55,7 +55,7 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
     """Render the preview of the entries in `would`, with confirm and back buttons that resubmit `fields`."""
     return render_template(
         "disclosure/preview.html",
-        would=build_previews(would),
+        previews=build_previews(would),
         changed=changed,
         fields=fields,
         back_name=preview.BACK,

@@ -132,7 +132,7 @@ def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = N
         "disclosure/objections/together.html",
         **case._asdict(),
         title=display.title(case.notice),
-        beside=related_objections,
+        related_objections=related_objections,
         appeals={
             related.objection.id: queries.appeals(related.objection.id)
             for related in related_objections

@@ -78,7 +78,7 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
         "year": year,
         "newest": state.newest,
         "entries": state.entries,
-        "whole": _format_size(sum(sizes.values())),
+        "total_size": _format_size(sum(sizes.values())),
         "tables": [
             {
                 "title": table.en if language() == "en" else table.zh,

@@ -75,7 +75,7 @@ def conditions(code: str) -> Any:
     return render_template(
         "proposals/conditions/conditions.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         lines=condition_queries.load_conditions([proposal])[proposal.id],
         promises=condition_queries.promises(proposal.id),
         until=condition_queries.freeze_by(details.cycle),
@@ -112,7 +112,7 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
     return render_template(
         "proposals/conditions/risk.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         line=line,
         assessments=condition_queries.assessments(proposal.id),
         may_assess=is_open and not details.stands_aside,
@@ -335,5 +335,12 @@ def _render_condition_form(
     labels = {**WORDS, **SHOWN}
     record_version(proposal.version)
     return render_template(
-        template, sheet=details, p=proposal, form=form, kind=kind, open=is_open, extra=list(extra), **labels
+        template,
+        sheet=details,
+        proposal=proposal,
+        form=form,
+        kind=kind,
+        open=is_open,
+        extra=list(extra),
+        **labels,
     )

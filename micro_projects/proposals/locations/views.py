@@ -64,10 +64,10 @@ def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
     return render_template(
         "proposals/point.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         form=form,
         map=map_,
-        known=current_point,
+        current_point=current_point,
         spot=spot(map_, current_point),
         location=text.location if text else "",
         sizes=SIZES,

@@ -72,7 +72,7 @@ def _render_photos_page(form: ProposalPhotoForm, code: str, refused: Refused | N
         "proposals/photos.html",
         form=form,
         sheet=details,
-        p=details.proposal,
+        proposal=details.proposal,
         photos=photo_queries.list_photos(details.proposal.id),
         most=rules.MOST,
         extra=format_refusal_lines(refused),

@@ -101,7 +101,7 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
     return render_template(
         "proposals/screening.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         text=details.version,
         limit=Money(details.cycle.pack.simplified_limit),
         preparing=notes_form if prepares else None,
@@ -177,7 +177,7 @@ def _render_decision_page(code: str, form: Any, extra: Any = ()) -> str:
     return render_template(
         "proposals/decision.html",
         sheet=details,
-        p=proposal,
+        proposal=proposal,
         text=details.version,
         form=form,
         sound=proposal.version > 0 and rules.same_text(decision_actions.hashes(proposal)),

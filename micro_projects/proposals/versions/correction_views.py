@@ -63,7 +63,7 @@ def _render_correction_page(form: ProposalTextForm, code: str, refused: Refused 
     return render_template(
         "proposals/correct.html",
         sheet=details,
-        p=details.proposal,
+        proposal=details.proposal,
         form=form,
         most=rules.MOST,
         extra=format_refusal_lines(refused),

@@ -29,7 +29,7 @@ def versions(code: str) -> Any:
     return render_template(
         "proposals/versions.html",
         sheet=details,
-        p=details.proposal,
+        proposal=details.proposal,
         lines=lines,
         old=first,
         new=second,

@@ -141,7 +141,7 @@ def session_page(code: str, **forms: Any) -> str:
         hall=session_state,
         count=session_state.count(),
         offices=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),
-        shown=stored_messages.format_stored_message,
+        format_message=stored_messages.format_stored_message,
         chairs=may(actor, "session.open", place.id, place.path),
         seated=bool(actor and actor.person_id in session_state.names),
         decides=decides,

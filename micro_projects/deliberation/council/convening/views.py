@@ -103,7 +103,7 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
         ),
         committee=board,
         officer=get_actor().holds(frozenset({"officer"}), community.path),
-        shown=stored_messages.sentence_shown,
+        format_message=stored_messages.sentence_shown,
     )
 
 
@@ -202,7 +202,7 @@ def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None
         picked=set(request.form.getlist("item")),
         until=session.starts_at - timedelta(days=ruleset.convene_days),
         in_time=agenda_additions.may_add(session, now()),
-        shown=stored_messages.sentence_shown,
+        format_message=stored_messages.sentence_shown,
     )
 
 
@@ -235,5 +235,5 @@ def papers(code: str) -> Any:
         place=place,
         papers=circulated,
         texts=dict(zip(versions, redact_versions(versions), strict=True)),
-        shown=stored_messages.format_stored_message,
+        format_message=stored_messages.format_stored_message,
     )

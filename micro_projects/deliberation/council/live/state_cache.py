@@ -72,8 +72,8 @@ class LiveSnapshot:
         if key not in self.drawn:
             template = current_app.jinja_env.get_template(VIEWS[view])
             self.drawn[key] = template.render(
-                seen=self.state,
-                shown=stored_messages.format_stored_message,
+                live_state=self.state,
+                format_message=stored_messages.format_stored_message,
                 rules=rules,
                 lang=language(),
                 **INSTANTS,
@@ -176,4 +176,4 @@ def build_template_context(code: str) -> dict[str, Any]:
 
     Bypasses the cache: a page given a newer ETag than its own content would never refresh.
     """
-    return {"seen": LiveSnapshot(*read(code), None, 0.0), "now": now(), **INSTANTS}
+    return {"snapshot": LiveSnapshot(*read(code), None, 0.0), "now": now(), **INSTANTS}

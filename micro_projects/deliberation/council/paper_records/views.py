@@ -62,11 +62,11 @@ def enter_record(code: str) -> Any:
             "deliberation/council/paper/enter.html",
             session=session,
             place=place,
-            hall=session_state,
+            session_state=session_state,
             form=form,
             extra=errors,
             recordable=session.state in rules.RECORDABLE,
-            shown=stored_messages.format_stored_message,
+            format_message=stored_messages.format_stored_message,
         )
 
     return handle_form(form, save, render, url_for("council.review_record", code=code))
@@ -100,7 +100,7 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
         "deliberation/council/paper/review.html",
         session=session,
         place=place,
-        hall=load_session_state(session),
+        session_state=load_session_state(session),
         record=record,
         results=json.loads(record.results_json) if record else None,
         recordable=session.state in rules.RECORDABLE,
@@ -108,7 +108,7 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
         chairs=session_queries.chairs(get_actor(), session),
         form=form,
         extra=stored_messages.format_item_refusal(refused),
-        shown=stored_messages.format_stored_message,
+        format_message=stored_messages.format_stored_message,
         channels=CHANNELS,
         opens_scan=get_actor().holds(READERS | {"council_member"}, place.path),
         photo_width=max(WIDTHS),

@@ -58,7 +58,7 @@ def slips(code: str, number: int) -> Any:
         session=session,
         motion=motion,
         slips=issued,
-        shown=stored_messages.format_stored_message,
+        format_message=stored_messages.format_stored_message,
     )
     return _prevent_caching(Response(page))
 
@@ -78,7 +78,7 @@ def _render_tablet_page(code: str, errors: list[str] | None = None, status: int 
         session=session,
         place=place,
         motion=secret_vote_queries.running(session.id),
-        shown=stored_messages.format_stored_message,
+        format_message=stored_messages.format_stored_message,
         start=url_for("council.tablet", code=code),
         done="done" in request.args,
         errors=errors or [],

@@ -73,7 +73,7 @@ def _render_amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
     return render_template(
         "deliberation/discussion/texts/amend.html",
         sheet=proposal_page,
-        p=proposal_page.proposal,
+        proposal=proposal_page.proposal,
         form=form,
         open=actions.may_amend(proposal_page.proposal),
         extra=list(extra),
@@ -126,7 +126,7 @@ def _render_offer_page(
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",
         sheet=proposal_page,
-        p=proposal_page.proposal,
+        proposal=proposal_page.proposal,
         form=form,
         open=proposal_page.proposal.state == "deliberating",
         extra=list(extra),

@@ -167,7 +167,7 @@ def _build_shared_context(
         "on_card": discussion_hookspecs.find_comments_on_card(own_ids) if own_ids else set(),
         "card_line": comment_rules.CARD_LINE,
         "sheet": proposal_page,
-        "p": proposal,
+        "proposal": proposal,
         "speaking": rules.may_speak(proposal.state),
         "commenting": rules.may_comment(proposal.state),
         "listed": actor is not None and actor.roll_entry(proposal.place_id) is not None,
@@ -272,7 +272,7 @@ def _render_revision_page(
     return render_template(
         "deliberation/discussion/comments/revise.html",
         sheet=proposal_page,
-        p=proposal_page.proposal,
+        proposal=proposal_page.proposal,
         comment=comment,
         token=token,
         form=form,

@@ -53,15 +53,15 @@ def opinions(code: str) -> Any:
     return render_template(
         "deliberation/discussion/opinions.html",
         sheet=proposal_page,
-        p=proposal,
-        shown=latest,
+        proposal=proposal,
+        latest_opinions=latest,
         items=queries.items(ids),
         documents=queries.files(ids),
         kinds=opinion_rules.KINDS,
         verdicts=opinion_rules.VERDICTS,
         capacities=opinion_rules.CAPACITIES,
         quantity=opinion_rules.quantity,
-        whole=is_complete,
+        is_complete=is_complete,
         until=queries.get_deadline(proposal)
         if proposal.state == "deliberating" and not is_complete
         else None,
@@ -210,7 +210,7 @@ def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra
     return render_template(
         template,
         sheet=proposal_page,
-        p=proposal,
+        proposal=proposal,
         text=proposal_page.version,
         form=form,
         kind=kind,

@@ -71,7 +71,7 @@ def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     return render_template(
         "deliberation/discussion/answer.html",
         sheet=proposal_page_queries.load_proposal_page(proposal.code),
-        p=proposal,
+        proposal=proposal,
         question=question,
         form=form,
         days=rules.days_since(question.at, at),

@@ -52,7 +52,7 @@ def visits(code: str) -> Any:
     return render_template(
         "deliberation/discussion/visits/visits.html",
         sheet=proposal_page,
-        p=proposal,
+        proposal=proposal,
         page=paging.page(rows, lambda row: row.plan.id),
         at=now(),
         states=site_visit_rules.STATES,
@@ -98,7 +98,7 @@ def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
     return render_template(
         "deliberation/discussion/visits/visit_new.html",
         sheet=proposal_page,
-        p=proposal_page.proposal,
+        proposal=proposal_page.proposal,
         open=rules.may_speak(proposal_page.proposal.state),
         form=form,
         days=site_visit_rules.REPORT_DAYS,
@@ -227,7 +227,7 @@ def _render_visit_page(template: str, visit: SiteVisit, proposal: Proposal, form
     return render_template(
         template,
         sheet=proposal_page_queries.load_proposal_page(proposal.code),
-        p=proposal,
+        proposal=proposal,
         visit=visit,
         state=site_visit_rules.state_of(visit.starts_at, visit.report_due_at, reported, cancelled, at),
         states=site_visit_rules.STATES,

@@ -78,7 +78,7 @@ def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> st
     return render_template(
         "deliberation/viewpoints/arguments.html",
         sheet=sheet,
-        p=proposal,
+        proposal=proposal,
         sides=queries.card(rows),
         words=rules.SIDES,
         basis=rows[0].rank.basis if rows else "",
@@ -150,7 +150,7 @@ def _render_quote_form(code: str, token: str, form: PickForm | None, extra: Any 
     return render_template(
         "deliberation/viewpoints/pick.html",
         sheet=sheet,
-        p=proposal,
+        proposal=proposal,
         token=token,
         text=text,
         form=form or PickForm(formdata=None, text=text, side=side),
