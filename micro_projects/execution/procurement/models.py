@@ -44,6 +44,8 @@ class Procurement(Base):
     void_at: Mapped[datetime | None]
     void_why: Mapped[str | None]
     """Why the invitation is void; a key of `rules.VOID`."""
+    source: Mapped[str] = mapped_column(default="", server_default="")
+    """Where the bidders competed if not here: a key of `external_awards.rules.SOURCES`. Nothing was sealed then."""
     text_told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
     )
@@ -168,7 +170,7 @@ add_check_trigger(
     sqlite_if=(
         "NEW.opens_at <> OLD.opens_at OR NEW.public_key <> OLD.public_key OR NEW.text <> OLD.text "
         "OR NEW.need <> OLD.need OR NEW.method <> OLD.method OR NEW.attempt <> OLD.attempt "
-        "OR NEW.project_id <> OLD.project_id OR OLD.void_at IS NOT NULL "
+        "OR NEW.source <> OLD.source OR NEW.project_id <> OLD.project_id OR OLD.void_at IS NOT NULL "
         "OR (OLD.opened_at IS NOT NULL AND COALESCE(NEW.opened_at <> OLD.opened_at, 1=1))"
     ),
 )
@@ -180,11 +182,13 @@ add_check_trigger(
 )
 _INVITED = "EXISTS (SELECT 1 FROM procurement p WHERE p.id = NEW.procurement_id AND {when})"
 _TOO_LATE = _INVITED.format(when="(p.opened_at IS NOT NULL OR {at} >= p.opens_at)")
+# Only an award made elsewhere has unsealed quotations, and none can be added once it is recorded.
+_BEING_RECORDED = _INVITED.format(when="p.source <> '' AND p.opened_at IS NULL")
 add_check_trigger(
     "quotation_in_time",
     "quotation",
     when="INSERT",
-    sqlite_if="NEW.sealed IS NULL OR " + _TOO_LATE.format(at="NEW.at"),
+    sqlite_if=f"(NEW.sealed IS NULL OR {_TOO_LATE.format(at='NEW.at')}) AND NOT {_BEING_RECORDED}",
 )
 # A quotation can be replaced or withdrawn only before the opening, is decrypted only then, and is fixed
 # afterwards.

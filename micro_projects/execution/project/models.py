@@ -42,8 +42,10 @@ class Project(IsSubject, HasState, Base):
     """The first day on which the retention may be released (X11)."""
     by_kind: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether its cycle's rules adapt the paperwork to services and goods."""
+    small_repair: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it was approved as works that its cycle's rules treat as a small repair."""
     purchase: Mapped[str] = mapped_column(default="", server_default="")
-    """`shop` or `self_run` if staff paid and are reimbursed against receipts; otherwise empty."""
+    """`shop`, `self_run` or `repair` if staff paid and are reimbursed against receipts; otherwise empty."""
     planned_on: Mapped[date | None] = mapped_column(default=None)
     """The announced day of a self-run activity or a shop's delivery."""
 
@@ -51,6 +53,11 @@ class Project(IsSubject, HasState, Base):
     def paperwork(self) -> str:
         """The kind whose records, checklists and wording apply. Older rules treat every project as works."""
         return self.kind if self.by_kind else "works"
+
+    @property
+    def checklist_kind(self) -> str:
+        """The kind whose acceptance checklist applies; a repair paid against receipts has its own."""
+        return "repair" if self.purchase == "repair" else self.kind
 
     @property
     def is_imported(self) -> bool:
@@ -119,7 +126,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "(OLD.state = 'funded' AND NEW.state = 'contracted' AND NEW.purchase = '') OR (NEW.purchase <> OLD.purchase "
-        "AND (OLD.state <> 'funded' OR NOT OLD.by_kind OR OLD.kind = 'works'))"
+        "AND (OLD.state <> 'funded' OR NOT OLD.by_kind OR (OLD.kind = 'works' AND NOT OLD.small_repair)))"
     ),
 )
 # X4: the current contract's milestone weights must total 100.
