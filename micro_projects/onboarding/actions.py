@@ -55,8 +55,8 @@ def set_up_district(plan: Plan, now: datetime) -> SetupResult:
     require(not queries.is_founded(), rules.ALREADY)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     first = there(next(iter(plan.administrators(now.astimezone(ZONE).date())), None), rules.NO_ADMINISTRATOR)
-    made = add_places(CLOCK_ACTOR, plan.places, {}, now)
-    district = made[plan.district]
+    places_by_key = add_places(CLOCK_ACTOR, plan.places, {}, now)
+    district = places_by_key[plan.district]
     year = now.astimezone(ZONE).year
     begin_calendar(range(year, year + YEARS), now)
     known = _PersonResolver(CLOCK_ACTOR, plan, now)
@@ -69,16 +69,18 @@ def set_up_district(plan: Plan, now: datetime) -> SetupResult:
     by = there(people_queries.actor(administrator, now), rules.NO_ADMINISTRATOR)
     audit_trail.write_audit_entry(by, "founding.found", None, now, place=district.id)
     with batch_log_writes():
-        _appoint_staff(by, (one for one in plan.offices if one is not first), made, known, now)
-        _seat_members(by, plan.members, made, known, now)
+        _appoint_staff(
+            by, (office for office in plan.offices if office is not first), places_by_key, known, now
+        )
+        _seat_members(by, plan.members, places_by_key, known, now)
     return SetupResult(district, administrator)
 
 
 def set_up_with_account(plan: Plan, login: str, password_hash: str, now: datetime) -> Account:
     """Set up a district from the plan, then create and return its first administrator's account."""
-    made = set_up_district(plan, now)
-    first = db.session.get_one(Person, made.administrator)
-    return people_actions.make_account(CLOCK_ACTOR, made.district.id, first, login, password_hash, now)
+    result = set_up_district(plan, now)
+    first = db.session.get_one(Person, result.administrator)
+    return people_actions.make_account(CLOCK_ACTOR, result.district.id, first, login, password_hash, now)
 
 
 def add_rest(rest: Plan, administrator: int) -> None:
@@ -121,18 +123,18 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
     require(district.level == "district", NO_WORKBOOK)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     require(plan.changes, rules.NOTHING_NEW)
-    made = add_places(by, plan.places, place_queries.by_names(), now)
-    for one in plan.contacts:
-        place = made[one.key]
-        place.address, place.phone = one.address or place.address, one.phone or place.phone
+    places_by_key = add_places(by, plan.places, place_queries.by_names(), now)
+    for contact in plan.contacts:
+        place = places_by_key[contact.key]
+        place.address, place.phone = contact.address or place.address, contact.phone or place.phone
     known = _PersonResolver(by, plan, now)
-    mended = [one.code for one in plan.contacts]
+    updated_codes = [contact.code for contact in plan.contacts]
     audit_trail.write_audit_entry(
-        by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=mended
+        by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=updated_codes
     )
     with batch_log_writes():
-        _appoint_staff(by, plan.offices, made, known, now)
-        _seat_members(by, plan.members, made, known, now)
+        _appoint_staff(by, plan.offices, places_by_key, known, now)
+        _seat_members(by, plan.members, places_by_key, known, now)
 
 
 def add_places(
@@ -140,17 +142,17 @@ def add_places(
 ) -> dict[Key, Place]:
     """Create the `new` areas, parents first, and return them together with `existing`, by key."""
     every = dict(existing)
-    for one in new:
-        every[one.key] = place_actions.add_place(
+    for new_place in new:
+        every[new_place.key] = place_actions.add_place(
             by,
-            every.get(one.key[:-1]),
-            one.level,
-            one.code,
-            one.name,
-            one.name_en,
+            every.get(new_place.key[:-1]),
+            new_place.level,
+            new_place.code,
+            new_place.name,
+            new_place.name_en,
             now,
-            address=one.address,
-            phone=one.phone,
+            address=new_place.address,
+            phone=new_place.phone,
         )
     return every
 
@@ -214,10 +216,10 @@ def _appoint_staff(
     by: Actor, offices: Iterable[Office], where: dict[Key, Place], known: _PersonResolver, now: datetime
 ) -> None:
     """Create a role holding for each office in the plan."""
-    for one in offices:
-        person = known.id_of(one.who)
+    for office in offices:
+        person = known.id_of(office.who)
         people_actions.add_role_holding(
-            by, where[one.place].id, person, one.role, one.from_on, one.until_on, now
+            by, where[office.place].id, person, office.role, office.from_on, office.until_on, now
         )
 
 
@@ -228,15 +230,17 @@ def _seat_members(
 
     Raises `Refused` if an existing seat is unavailable.
     """
-    there = queries.seats({where[one.community].id for one in new})
-    for one in new:
-        place = where[one.community]
-        grid = where[one.grid] if one.grid else None
-        seat = there.get((place.id, one.number))
+    existing_seats = queries.seats({where[member.community].id for member in new})
+    for member in new:
+        place = where[member.community]
+        grid = where[member.grid] if member.grid else None
+        seat = existing_seats.get((place.id, member.number))
         if seat is None:
-            seat = seat_actions.make_seat(by, place, one.number, one.kind, one.name, grid, one.from_on, now)
-        elif refusal := queries.why_not_seated(seat, one):
+            seat = seat_actions.make_seat(
+                by, place, member.number, member.kind, member.name, grid, member.from_on, now
+            )
+        elif refusal := queries.why_not_seated(seat, member):
             raise Refused(refusal)
         member_actions.seat_member(
-            by, place, known.id_of(one.who), seat, one.chosen, one.from_on, one.until_on, now
+            by, place, known.id_of(member.who), seat, member.chosen, member.from_on, member.until_on, now
         )

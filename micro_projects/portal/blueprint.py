@@ -6,5 +6,5 @@ from micro_projects.portal.current_community import remember_visit
 from micro_projects.portal.place_names import translate_place_name
 
 bp = Blueprint("front", __name__)
-bp.add_app_template_filter(translate_place_name)
+bp.add_app_template_filter(translate_place_name, "called")
 bp.after_app_request(remember_visit)
