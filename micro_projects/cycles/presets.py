@@ -18,19 +18,23 @@ class Preset:
     pack: Ruleset
 
 
+_BASE = Ruleset(
+    by_kind=True,
+    small_repairs=True,
+)
+"""What every preset switches on."""
+
 PRESETS = {
     "simplified": Preset(
         N_("简易程序"),
         N_("2万元以内的项目公示3个工作日，由议事会表决；更大的项目由居民投票。"),
-        Ruleset(procedure="simplified", by_kind=True),
+        replace(_BASE, procedure="simplified"),
     ),
-    "standard": Preset(
-        N_("一般程序"), N_("不论金额大小，都公示5个工作日，由居民投票。"), Ruleset(by_kind=True)
-    ),
+    "standard": Preset(N_("一般程序"), N_("不论金额大小，都公示5个工作日，由居民投票。"), _BASE),
     "standalone": Preset(
         N_("议事会独立使用"),
         N_("2万元以内的项目走简易程序；提案有2人附议即可，全部由议事会表决。"),
-        Ruleset(procedure="simplified", by_kind=True, resolve_by="council", seconders=2),
+        replace(_BASE, procedure="simplified", resolve_by="council", seconders=2),
     ),
 }
 DEFAULT_PRESET = "simplified"

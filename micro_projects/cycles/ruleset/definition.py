@@ -31,6 +31,10 @@ _IMPLIED: dict[str, Any] = {
     "by_kind": False,
 }
 """What frozen rules mean if they do not mention these. Never change a value: stored cycles depend on it."""
+_OMITTED: dict[str, Any] = {
+    "small_repairs": False,
+}
+"""Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,6 +144,7 @@ class Ruleset:
     simplified_resolve_by: str = "council"
     simplified_round_days: int = 3
     by_kind: bool = False
+    small_repairs: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""
@@ -177,7 +182,7 @@ class Ruleset:
 
     def frozen(self) -> bytes:
         """Serialise the rules to the canonical JSON that is hashed, published and stored."""
-        rules = asdict(self)
+        rules = {name: value for name, value in asdict(self).items() if (name, value) not in _OMITTED.items()}
         if all(rules[name] == value for name, value in _IMPLIED.items()):  # older rules keep their hash
             rules = {name: value for name, value in rules.items() if name not in _IMPLIED}
         return canonical.dump(rules)
@@ -197,7 +202,7 @@ class Ruleset:
         kind of project follows the same standard procedure.
         """
         days = {**Ruleset().notice_days, **value["notice_days"]}
-        return cls(**{"penalty": 0, "penalty_most": 0, **_IMPLIED, **value, "notice_days": days})
+        return cls(**{"penalty": 0, "penalty_most": 0, **_IMPLIED, **_OMITTED, **value, "notice_days": days})
 
 
 SOURCE = frozenset({"caps", "quorum", "majority"})
