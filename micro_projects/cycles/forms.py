@@ -1,4 +1,4 @@
-"""Forms for planning and opening a cycle. The rule fields are generated from `pack_groups`."""
+"""Forms for planning and opening a cycle. The rule fields are generated from `ruleset.groups`."""
 
 from __future__ import annotations
 

@@ -213,7 +213,7 @@ def _is_task_of_role(role: str) -> ColumnElement[bool]:
 def _has_taken_previous_step(person_id: int) -> ColumnElement[bool]:
     """Return a SQL condition for tasks whose previous step this person took, so another person must do them.
 
-    This is the SQL counterpart of `waiting.get_earlier_actor_ids`.
+    This is the SQL counterpart of `task_actions.get_earlier_actor_ids`.
     """
     request = exists().where(
         PaymentRequest.id == ProjectTask.ref_id,

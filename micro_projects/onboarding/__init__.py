@@ -1,5 +1,5 @@
 """Initial setup: creates a district's areas, staff roles and council seats from a workbook, and adds to them later.
 
-Also imports public holidays. `sheets.py` and `reading.py` turn the workbook into a `Plan`; start with `actions.py`,
-which applies it.
+Also imports public holidays. `sheets.py` and `plan_builder.py` turn the workbook into a `Plan`; start with
+`actions.py`, which applies it.
 """

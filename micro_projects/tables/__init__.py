@@ -1,7 +1,7 @@
 """Parsing of imported tables: spreadsheets, text files and pasted rows.
 
 Declare the expected columns as a `Table` (`columns.py`), load the file with `read_workbook` (`loading.py`), and
-get rows and errors from `read` (`reading.py`, the file to read first). `kinds.py` parses cells; `guessing.py`
+get rows and errors from `read` (`reading.py`, the file to read first). `cell_types.py` parses cells; `guessing.py`
 matches unknown headings; `choices.py` holds the user's corrections; `writing.py` exports.
 """
 

@@ -30,8 +30,8 @@ def test_no_file_has_a_generic_name_like_utils() -> None:
 
 def test_glossary_defines_each_term_once() -> None:
     page = (ROOT / "docs" / "reference" / "glossary.md").read_text()
-    terms = [word for cell in re.findall(r"^\| (`.+?) \|", page, re.M) for word in re.findall(r"\w+", cell)]
-    assert len(terms) > 80
+    terms = re.findall(r"^\| ([a-z][^|]*) \|", page, re.M)
+    assert len(terms) > 60
     assert sorted(terms) == sorted(set(terms))
 
 

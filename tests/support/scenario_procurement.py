@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 CONTRACTORS = (1, 2, 3, 4)
 WEIGHTS = {1: (100,), 2: (40, 60), 3: (30, 30, 40)}
 LASTS, LATE = 80, 30
-"""Contract durations in days: normal, and for projects that finish late on day 40 (`twenty_ending`)."""
+"""Contract durations in days: normal, and for projects that finish late on day 40 (`scenario_closing`)."""
 
 
 def register_contractors(stage: Stage, cast: SimulatedProjects) -> None:

@@ -17,7 +17,7 @@ class DeliveryChoice(Base):
     channel: Mapped[str]
     """A key of `rules.CHANNELS`, or empty for the inbox only."""
     least: Mapped[int]
-    """Minimum weight of notifications to forward: a key of `letters.rules.WEIGHTS`."""
+    """Minimum weight of notifications to forward: a key of `inbox.rules.WEIGHTS`."""
 
 
 class Announcement(Base):

@@ -53,7 +53,7 @@ class PersonSecret(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
     """``name``, ``phone``, ``address`` or ``national_id`` (indexed in full, but encrypted only in part, see
-    `roll.clue_rules.part_of`). People without accounts may have ``contact``, ``follow_code`` or ``objector``.
+    `roll.blind_index_rules.part_of`). People without accounts may have ``contact``, ``follow_code`` or ``objector``.
     Two-step verification uses kinds starting with ``two_step``.
     """
     ciphertext: Mapped[bytes | None]

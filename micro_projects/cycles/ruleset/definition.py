@@ -209,6 +209,6 @@ SOURCE = frozenset({"caps", "quorum", "majority"})
 """Rules whose defaults come from published guidance (Shenzhen 2015–2016). The other defaults are ours."""
 
 LABELS: dict[str, str] = {name: entry.label for name, entry in ENTRIES.items()}
-"""The display label of each rule, in `pack_groups` order."""
+"""The display label of each rule, in `groups` order."""
 
 assert set(LABELS) | {"name"} == {rule_field.name for rule_field in fields(Ruleset)}

@@ -1,4 +1,4 @@
-"""Types that describe each cycle rule: its label, unit and bounds. Used by `pack_groups`."""
+"""Types that describe each cycle rule: its label, unit and bounds. Used by `groups`."""
 
 from __future__ import annotations
 

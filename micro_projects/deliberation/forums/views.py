@@ -1,4 +1,4 @@
-"""Pages for viewing, announcing and joining forums. Staff pages are in `running_views`."""
+"""Pages for viewing, announcing and joining forums. Staff pages are in `staff_views`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Moderation permissions. `rules.falls_to` additionally picks the role that decides each review."""
+"""Moderation permissions. `rules.choose_deciding_role` additionally picks the role that decides each review."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 

@@ -190,7 +190,7 @@ class RandomDraw(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
     purpose: Mapped[str]
-    """What the draw is for: a key of `lots.PURPOSES`."""
+    """What the draw is for: a key of `random_draws.PURPOSES`."""
     subject_kind: Mapped[str]
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), index=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)

@@ -42,7 +42,7 @@ VERSION = 1
 
 
 class DisclosureSubject(Protocol):
-    """Anything with a subject reference, code and area, such as a `community.journal.models.IsSubject` row."""
+    """Anything with a subject reference, code and area, such as a `community.audit_trail.models.IsSubject` row."""
 
     @property
     def ref(self) -> Subject: ...
@@ -93,7 +93,7 @@ def disclose(
     """Append an entry to the public log and return it.
 
     `ref` and `code` identify the subject. `facts` holds canonical JSON values and no personal secrets; mark names
-    and user text with `own_parts` so that each can be redacted. `attachments` maps part names to (media type,
+    and user text with `redactable_parts` so that each can be redacted. `attachments` maps part names to (media type,
     bytes). The Chinese text of `sentence` is the binding `text` part and may name no individuals except officials
     and council members.
     """

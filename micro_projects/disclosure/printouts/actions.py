@@ -50,7 +50,7 @@ def store_pdfs(
 def destroy(log_id: int, index: int) -> None:
     """Erase the stored PDFs of the notice at this log position, in the transaction that destroys a redacted part.
 
-    While a part is only sealed, the PDFs are retained but not served (`sheet_queries.sheet`).
+    While a part is only sealed, the PDFs are retained but not served (`queries.sheet`).
     """
     notice_id = select(Notice.id).where(Notice.log_id == log_id, Notice.log_index == index).scalar_subquery()
     db.session.execute(update(NoticeSheet).where(NoticeSheet.notice_id == notice_id).values(pdf=None))

@@ -173,8 +173,8 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """Create and return a successor to `log`, whose first entry records what was signed and what is lost.
 
     That entry lists the old log's unsigned leaves so that they can still be proven. The current state follows
-    (`standing.publish_opening_entries`), so that the new log can be verified on its own. `why` is a key of `BEGUN`;
-    `last` is the old log's last checkpoint, if any.
+    (`event_listeners.publish_opening_entries`), so that the new log can be verified on its own. `why` is a key of
+    `BEGUN`; `last` is the old log's last checkpoint, if any.
     """
     place = _require_district()
     permit(by, "log.succeed", place.id, place.path)

@@ -63,7 +63,7 @@ class PayeeAccount(HasState, Base):
     holder: Mapped[str]
     """The contractor's registered name at entry, which the bank checks, or the contributor's public name."""
     sealed: Mapped[bytes]
-    """Encrypted `seals.AccountDetails`: bank, CNAPS code, account number and a contributor's name at the bank."""
+    """Encrypted `encryption.AccountDetails`: bank, CNAPS code, account number and a contributor's name at the bank."""
     number_index: Mapped[bytes]
     tail: Mapped[str]
     """The last four digits, the only part displayed."""

@@ -273,7 +273,7 @@ def _prompt_new_request(project: Project, request: PaymentRequest, now: datetime
     """Notify the payee of a reversal and, except for a repair order, give them a task to request payment again."""
     if (
         request.mending_id is None
-    ):  # Repair orders have their own deadline (`retention_queries.repair_statuses`).
+    ):  # Repair orders have their own deadline (`warranty.queries.repair_statuses`).
         due = now + timedelta(days=get_ruleset(project).pay_days)
         title = str(request.number)
         task_actions.open_task(

@@ -1,5 +1,5 @@
 """The project itself: its model, state machines, tasks, parties and shared queries.
 
 The other subpackages of `execution` build on this one. Start with `machine.py` for the life cycle, then
-`waiting.py` for tasks and deadlines.
+`task_actions.py` for tasks and deadlines.
 """

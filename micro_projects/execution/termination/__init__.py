@@ -1,5 +1,4 @@
-"""Termination, contractor replacement, warranty and retention (X11).
+"""Termination and contractor replacement (X11).
 
-Owns the ways in which a contract ends early and what follows completion. Start with `termination_actions.py`;
-`actions.py` covers repairs paid from the retention.
+Owns the ways in which a contract ends early. Start with `termination_actions.py`.
 """

@@ -1,4 +1,4 @@
-"""Exchange tasks, as parts of the union query in `neighbourhood.desk`."""
+"""Exchange tasks, as parts of the union query in `neighbourhood.tasks`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mediation and legal advice tasks, as parts of the union query in `neighbourhood.desk`."""
+"""Mediation and legal advice tasks, as parts of the union query in `neighbourhood.tasks`."""
 
 from __future__ import annotations
 

@@ -234,7 +234,7 @@ class ProposalPage(NamedTuple):
     stands_aside: bool = False
     """Whether the person `judge_id` has a conflict of interest."""
     extended: str | None = None
-    """The facts of its latest deadline extension (`lost_days.newest`)."""
+    """The facts of its latest deadline extension (`outage_extensions.newest`)."""
     counted: bool | None = None
     """If deferred: whether its cycle's vote is counted."""
     carry_until: datetime | None = None

@@ -1,4 +1,4 @@
-"""Chinese and English messages for the vote and money checks, merged into `words.WORDS`."""
+"""Chinese and English messages for the vote and money checks, merged into `messages.WORDS`."""
 
 from __future__ import annotations
 

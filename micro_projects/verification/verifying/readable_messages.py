@@ -1,4 +1,4 @@
-"""Chinese and English messages for the `readable` check, merged into `words.WORDS`."""
+"""Chinese and English messages for the `readable` check, merged into `messages.WORDS`."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ T = TypeVar("T")
 
 
 class Fault(NamedTuple):
-    """A failed check. `code` is a message key in `words`, and `facts` are its arguments."""
+    """A failed check. `code` is a message key in `messages`, and `facts` are its arguments."""
 
     where: str
     code: str

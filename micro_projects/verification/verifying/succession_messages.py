@@ -1,4 +1,4 @@
-"""Chinese and English messages about successor logs and key rotation, merged into `words`."""
+"""Chinese and English messages about successor logs and key rotation, merged into `messages`."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """A standalone witness (见证人): an independent party that cosigns only checkpoints extending the last it saw.
 
-Start with `command.py`. `watching.py` polls a log, `answering.py` serves requests from logs, and `cosigning.py` has
+Start with `command.py`. `polling.py` polls a log, `http_server.py` serves requests from logs, and `cosigning.py` has
 the rule they share.
 """

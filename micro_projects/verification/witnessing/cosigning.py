@@ -13,7 +13,7 @@ from micro_projects.verification.witnessing.state_store import LogState, Witness
 
 
 class NotSigned(Exception):  # noqa: N818 - an answer, not an error
-    """The witness refused to cosign. `code` is a key of `words.WHY`; for an alarm, evidence has been saved."""
+    """The witness refused to cosign. `code` is a key of `messages.WHY`; for an alarm, evidence has been saved."""
 
     def __init__(self, code: str, detail: str = "") -> None:
         """Record a witness's refusal to cosign a log checkpoint: `code` identifies the reason and `detail` adds to

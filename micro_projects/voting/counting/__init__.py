@@ -2,7 +2,7 @@
 
 `count(RoundData, Rule, Ties)` applies a greedy rule (`greedy`) or the Method of Equal Shares (`equal_shares`) and
 returns a `Count`; `explain(Count)` gives the reasons for each project. `pabulib` reads and writes published rounds,
-`words` turns explanations into sentences, and `tally` is the command that counts a file. Nothing here uses the
+`messages` turns explanations into sentences, and `tally` is the command that counts a file. Nothing here uses the
 database, Flask or the time. Start with `round_data.py`, then `rules.py`.
 """
 

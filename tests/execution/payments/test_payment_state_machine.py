@@ -61,7 +61,7 @@ NEW_CONTRACTOR = ("reinvite", "quote", "open_quotations", "award", "contract", "
 TO_BANK = ("open_account", "enter_account", "check_account", "order", "send_order")
 END = ("request_acceptance", "cosign", "accept", "reply_account", "settle")
 ADVANCES = ((3,), (0, 2), (2, 0), (2, 2, 2))
-"""The parts in which one is asked for, by their places in `money_acts.YUAN`."""
+"""The parts in which one is asked for, by their places in `money_actions.YUAN`."""
 SMALL = st.integers(0, 3)
 EVERY = {**ACTS, **bank_actions.ACTS}
 OVER = ("settled", "evaluating", "closed", "closed_with_reservations", "terminated")

@@ -35,7 +35,7 @@ class Activation(Base):
     expires_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
     ended_at: Mapped[datetime | None]
-    """When it was cancelled: replaced by a later code, undeliverable, or see `ending.py`."""
+    """When it was cancelled: replaced by a later code, undeliverable, or see `revocation.py`."""
     channel: Mapped[str] = mapped_column(server_default="")
     """A key of `rules.ADDRESSES`, or empty for a printed slip."""
     sent_at: Mapped[datetime | None]

@@ -2,7 +2,7 @@
 
 Every process memory-maps a file of 8-byte markers in the data folder. A session's slot is a hash of its code; a
 collision only causes an extra query. Each signal writes a new random marker, so writers need not read first.
-Signals that are lost (a crash after the commit, another host) are covered by `watch`, which queries the database
+Signals that are lost (a crash after the commit, another host) are covered by `state_cache`, which queries the database
 every few seconds.
 """
 

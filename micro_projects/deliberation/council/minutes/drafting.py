@@ -18,7 +18,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 Paragraph: TypeAlias = list[dict[str, Any]]
-"""A paragraph as stored: a list of serialised messages (see `wording.serialize_paragraph`)."""
+"""A paragraph as stored: a list of serialised messages (see `stored_messages.serialize_paragraph`)."""
 
 
 def correction(text: str, name: str) -> Sentence:

@@ -66,7 +66,7 @@ name:对方户名 number:对方账号 other:对方户名和账号 payer:付款�
 payee:收款人户名 payee_number:收款人账号 text:摘要、用途 serial:流水号 currency:币种 own:本方账号
 """  # zh only
 _RAW = cell_types.make_validated_type(str)
-"""Unlike `kinds.TEXT`, corrections to such cells are not remembered."""
+"""Unlike `cell_types.TEXT`, corrections to such cells are not remembered."""
 STATEMENT = Table(
     tuple(
         Column(key, name, cell_types.TEXT if key == "way" else _RAW)

@@ -44,7 +44,7 @@ class TopUp(HasState, Base):
     """The reference number of the granting document."""
     reason: Mapped[str]
     office: Mapped[str]
-    """A key of `offices.OFFICES`."""
+    """A key of `two_person_rule.OFFICES`."""
     recorded_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     recorded_at: Mapped[datetime]
     decided_office: Mapped[str | None]

@@ -1,1 +1,1 @@
-"""Display labels for audit-trail actions. `words.py` merges the other modules' tables."""
+"""Display labels for audit-trail actions. `catalogue.py` merges the other modules' tables."""

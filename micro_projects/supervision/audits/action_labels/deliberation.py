@@ -141,4 +141,4 @@ WORDS = {
     "words_review.keep": N_("保留发言"),
     "words_review.restore": N_("恢复显示发言"),
 }
-"""Audit-trail action -> label; merged into `words.WORDS`."""
+"""Audit-trail action -> label; merged into `catalogue.WORDS`."""

@@ -10,7 +10,7 @@ Columns = tuple[tuple[str, str, str], ...]
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """A red flag's name, explanation and columns. `shown.evaluate_flags` finds its rows under the same code."""
+    """A red flag's name, explanation and columns. `catalogue.evaluate_flags` finds its rows under the same code."""
 
     code: str
     name: str

@@ -1,4 +1,4 @@
 """The supervisor's mobile task list and offline forms.
 
-Start with `views.py`; `answering.py` describes the protocol.
+Start with `views.py`; `submissions.py` describes the protocol.
 """

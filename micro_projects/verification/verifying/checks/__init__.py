@@ -1,4 +1,4 @@
 """The verifier's checks, one per module (docs/reference/evidence-bundle.md).
 
-Each yields report lines. Start with `examining.CHECKS`, which lists them in order, and `entry_runner.py`.
+Each yields report lines. Start with `runner.CHECKS`, which lists them in order, and `entry_runner.py`.
 """

@@ -1,4 +1,4 @@
-"""Read an evidence bundle's files as a `Record` (docs/reference/evidence-bundle.md)."""
+"""Read an evidence bundle's files as a `LogSource` (docs/reference/evidence-bundle.md)."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _OS_METADATA_FILE = re.compile(r"(?:^|/)(?:\.DS_Store|\._[^/]*|Thumbs\.db|deskto
 
 
 class Bundle:
-    """A `Record` backed by a bundle's files. Construction raises `Unreadable` if the layout is invalid."""
+    """A `LogSource` backed by a bundle's files. Construction raises `Unreadable` if the layout is invalid."""
 
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
         """Index the logs and disclosures in an evidence bundle's `files`.

@@ -2,7 +2,7 @@
 
 `Allocation.trace` is a `Trace` under the Equal Shares rules and None under the greedy rules. Every voter starts
 with `start`. At each purchase a supporter pays `price`, or their whole balance if that is less, so every balance
-follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `SupporterFunds` and
+follows from `purchases`. The functions in `flows.py` derive the per-project `SupporterFunds` and
 `ProjectPosition`.
 """
 
