@@ -149,7 +149,9 @@ def _faults_of(entry: Message, used: SourceMessage) -> Iterator[str]:
     for text in strings:
         if set(PLACE.findall(text)) != wanted:
             yield f"its places are {sorted(PLACE.findall(text))}, not {sorted(wanted)}"
-        if CHINESE.search(re.sub(r"\([^()]*\)", "", text)):  # a term may stand in brackets after its English
+        if CHINESE.search(
+            re.sub(r"\([^()]*\)", "", text)
+        ):  # a Chinese term may follow its English in brackets
             yield "Chinese in the English"
         if "|" in FORMS.sub("", text) or FORMS.search(PLACE.split(text)[0]):
             yield "{one|many} stands whole, after a number"

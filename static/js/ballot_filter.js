@@ -1,8 +1,8 @@
-// Shows only the projects one looks for, at once and without asking the server. What is chosen always stays in sight.
+// Filters the ballot without a request. Chosen projects always stay visible.
 const filter = document.querySelector("[data-filter]");
 const group = document.querySelector("[data-choosing]");
 
-// A list the server already made shorter stays as it is: what is not there cannot be shown.
+// Skip a list that the server has filtered, since its other projects are not on the page.
 if (filter && group && !("applied" in filter.dataset)) {
   const told = filter.querySelector("[data-found]");
   const asked = (name) => filter.querySelector(`[name=${name}]`)?.value.trim().toLowerCase() ?? "";

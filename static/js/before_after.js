@@ -1,4 +1,4 @@
-// Two photos of one spot become one with a slider; without this they stand side by side.
+// Overlays before and after photos with a slider. Without it they are side by side.
 for (const figure of document.querySelectorAll("[data-before-after]")) {
   const slider = figure.querySelector(".ba-slider");
   const range = slider.querySelector("input");

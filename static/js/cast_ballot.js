@@ -1,25 +1,25 @@
-// Casting leaves no page behind that "back" would send again: the receipt takes the place of the page of review.
-// Without this the form is simply sent.
+// Replaces the review page with the receipt in the history, so that "back" cannot resubmit the ballot. Without it the
+// form is submitted normally.
 const form = document.querySelector("form[data-cast]");
-let pressed = null; // older browsers do not say it with the event
+let pressed = null; // older browsers lack event.submitter
 form?.addEventListener("click", (event) => (pressed = event.target.closest("button")));
 
 form?.addEventListener("submit", async (event) => {
-  if (pressed?.name) return; // back to change something
+  if (pressed?.name) return; // the voter is going back to edit
   event.preventDefault();
   if (form.dataset.casting) return;
   form.dataset.casting = "1";
   try {
     sessionStorage.removeItem("ballot"); // see keep_choices.js
   } catch {
-    // storage is forbidden, so nothing was kept
+    // storage is blocked, so nothing was saved
   }
   const body = new URLSearchParams(new FormData(form));
   try {
     const answer = await fetch(form.action, { method: "POST", body, credentials: "same-origin" });
     if (answer.redirected) return void location.replace(answer.url);
   } catch {
-    // no connection: the browser says so itself
+    // offline: the browser shows its own error
   }
-  form.submit(); // refused, and the page says why; cast twice from here, a ballot has one receipt
+  form.submit(); // shows the server's error; resubmitting gives the same receipt
 });

@@ -1,8 +1,8 @@
-// The contract's form: do the weights make 100 %, do the payments stay within the amount? It only tells; the server decides.
+// Shows whether a contract's weights total 100% and its payments fit the amount. The server validates again.
 const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 const money = (fen) => `¥${yuan.format(fen / 100)}`;
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
-const plain = (typed = "") => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // 10² is no number
+const plain = (typed = "") => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // reject 10²
 const number = (input) => Number(plain(input?.value).replace(/[^\d.]/g, "")) || 0;
 const times = (input) => (input?.value.includes("万") ? 10_000 : input?.value.includes("千") ? 1000 : 1);
 const fen = (input) => Math.round(number(input) * times(input) * 100);

@@ -1,4 +1,4 @@
-// <button data-copies="id" data-done="…" hidden>: copies a field's text, where the browser lets a page do that.
+// <button data-copies="id" data-done="…" hidden>: copies a field's text, if the browser allows it.
 for (const button of document.querySelectorAll("[data-copies]")) {
   const field = document.getElementById(button.dataset.copies);
   button.hidden = false;

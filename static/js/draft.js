@@ -1,5 +1,5 @@
-// Keeps what is typed into <form data-draft="name"> for this tab until it was taken, or one signs out. Never passwords,
-// files, hidden fields or what names a person, nor a form without the attribute (ballots).
+// Saves the input of <form data-draft="name"> in this tab until it is accepted or the user signs out. Never saves
+// passwords, files, hidden fields, personal details, or forms without the attribute (ballots).
 const KEPT = "textarea, select, input:not([type=password], [type=file], [type=hidden], [type=submit])";
 const PERSONAL = "[inputmode=tel], [autocomplete=name], [name=name][autocomplete=off], [name=resident]";
 const SENT = "draft-sent";
@@ -10,7 +10,7 @@ const inputs = (form) => [...form.querySelectorAll(KEPT)].filter((input) => inpu
 const isTick = (input) => input.type === "checkbox" || input.type === "radio";
 const valueOf = (input) => (isTick(input) ? [input.value, input.checked] : input.value);
 
-// Who is signed in, and whom they help at the counter; empty for a visitor, who may sign in and go on.
+// The signed-in user and the resident they assist. Empty for a visitor, who may sign in and continue.
 const whose = (form) => document.body.dataset.whose + (form.querySelector("[type=hidden][name=resident]")?.value ?? "");
 
 function keep(form) {
@@ -28,13 +28,13 @@ function bringBack(form) {
     const at = left.findIndex((input) => input.name === name && (!isTick(input) || input.value === value[0]));
     if (at < 0) continue;
     const [input] = left.splice(at, 1);
-    // A text that the page brings is replaced only when it is the one that was being changed.
+    // Replace prefilled text only if the draft was based on it.
     if (isTick(input)) input.checked = value[1];
     else if (!input.value || input.value === before || input.tagName === "SELECT") input.value = value;
   }
 }
 
-// A page that follows a sending, not one gone back to after the line broke, means that it arrived, unless it says no.
+// Navigating on from a submission means that it succeeded, unless the page shows an error. Going back does not.
 function forgetSent() {
   const sent = sessionStorage.getItem(SENT);
   const [arrival] = performance.getEntriesByType("navigation");
@@ -57,5 +57,5 @@ try {
     });
   }
 } catch {
-  // Storage is full or forbidden: the forms work without it.
+  // Storage is full or blocked: the forms work without it.
 }

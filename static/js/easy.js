@@ -1,8 +1,8 @@
-// 长辈版: one thing at a time. Without this the page says the same, only longer.
+// Large print (长辈版): shows one thing at a time. Without it everything is shown.
 const content = document.querySelector("[data-easy]");
 const KEPT_OPEN = ".action, .done, .errors, .receipt, .note-box";
 
-// The way back: to where one came from, when that was one of our pages.
+// Go back in the history if the previous page was on this site.
 const back = document.querySelector("[data-back]");
 if (back && history.length > 1 && document.referrer.startsWith(`${location.origin}/`)) {
   back.addEventListener("click", (event) => {
@@ -13,7 +13,7 @@ if (back && history.length > 1 && document.referrer.startsWith(`${location.origi
 
 const headingOf = (part) => [...part.children].find((child) => ["H2", "H3"].includes(child.tagName));
 
-// What follows the first part of a page is opened by its heading.
+// Collapses a section under its heading.
 function fold(section) {
   const heading = headingOf(section);
   const rest = document.createElement("details");
@@ -27,7 +27,7 @@ function fold(section) {
   rest.open = Boolean(rest.querySelector("[role=alert], :target")) || `#${rest.id}` === location.hash;
 }
 
-// The first part and anything that people wrote are what the page is about: they stay open.
+// The first section and user-written text are the main content, so they stay open.
 const parts = [...content.children].filter(
   (part) => part.tagName === "SECTION" && !part.matches(KEPT_OPEN) && headingOf(part),
 );
@@ -36,7 +36,7 @@ window.addEventListener("beforeprint", () => {
   for (const folded of content.querySelectorAll(".easy-more")) folded.open = true;
 });
 
-// A list to choose from: one of it at a time.
+// Shows a list of options one at a time.
 function page(list) {
   const items = [...list.children];
   if (items.length < 2) return;
@@ -74,7 +74,7 @@ function page(list) {
     where.textContent = content.dataset.of.replace("{n}", at + 1).replace("{all}", items.length);
   }
   pager.append(before, next);
-  show(0); // first: where it fails, the whole list stays
+  show(0); // first, so a failure leaves the full list
   list.classList.add("easy-one");
   list.parentElement.querySelector("legend").classList.add("hidden"); // `where` has the number of projects
   list.before(where);

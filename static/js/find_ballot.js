@@ -1,8 +1,8 @@
-// Finding one's record by its receipt without sending the receipt anywhere: the published records are fetched, and
-// SHA-256(tag ‖ code ‖ 0 ‖ word) is looked for in them (voting/rounds/receipts.py). Without this the form is simply sent.
+// Finds a ballot without sending its receipt: downloads the published records and searches them for SHA-256(tag ‖ code
+// ‖ 0 ‖ word) (voting/rounds/receipts.py). Without it the form is submitted normally.
 const TAG = "micro-projects ballot receipt v1\0";
 
-// As kernel/base32.plain reads a typed code.
+// Normalises a code like kernel/base32.py.
 function plain(typed) {
   const half = typed.replace(/[！-～]/g, (c) => String.fromCharCode(c.charCodeAt(0) - 0xfee0));
   return half
@@ -12,7 +12,7 @@ function plain(typed) {
     .replace(/O/g, "0");
 }
 
-// As kernel/base32 checks a code; 26 characters had no check yet. Else it was mistyped.
+// Detects typos like kernel/base32.py. Older 26-character codes have no checksum.
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 function isWhole(code) {
   const places = [...plain(code)].map((char) => ALPHABET.indexOf(char));
@@ -21,7 +21,7 @@ function isWhole(code) {
   return places.length === 25 || (places.length === 23 && places.reduce((sum, n) => (sum * 32 + n) % 37, 0) === check);
 }
 
-// As kernel/text.line reads the voter's word: what cannot be seen is left out, white space is one space.
+// Normalises the voter's word like kernel/text.py: drops invisible characters and collapses white space.
 const BLANK = /[\p{Cc}\p{Cf}\p{Cs}\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0]/u;
 const PICTURE = /[\p{So}\p{Sk}\ufe0f]/u;
 function line(typed) {
@@ -37,7 +37,7 @@ async function hashOf(code, word) {
   return [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-// record_id,choices,points,receipt: no cell of ours holds a comma or a quote.
+// record_id,choices,points,receipt: no cell contains a comma or a quote.
 function look(csv, hash) {
   const [head, ...rows] = csv.trim().split("\n").map((row) => row.split(","));
   if (!head.includes("receipt")) throw new Error("not the records");

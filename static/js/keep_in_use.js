@@ -1,6 +1,5 @@
-// Makes one part of a page like a fresh one. What somebody is using stays: the focus, what was typed or ticked, what was
-// unfolded, which member is chosen in a list. An element only ever becomes a newer state of itself: forms, people to tick
-// and keyed parts are told apart by their ids, so that no tick and no press moves to somebody else.
+// Updates part of a page while preserving focus, input, expanded sections and selections. Forms, checkboxes and keyed
+// parts are matched by id, so that a tick or click never moves to another person's row.
 import { Idiomorph } from "../vendor/idiomorph-0.8.0.js";
 
 const TYPED = "input:not([type=hidden]), textarea, select";
@@ -8,7 +7,7 @@ const SAID_BY_SCRIPT = "[data-away], [data-said]";
 const isTick = (field) => field.type === "checkbox" || field.type === "radio";
 
 function changed(field) {
-  if (field.tagName === "SELECT") return false; // renewed, then set to what was chosen
+  if (field.tagName === "SELECT") return false; // updated, then its selection is restored
   return isTick(field) ? field.checked !== field.defaultChecked : field.value !== field.defaultValue;
 }
 
@@ -17,7 +16,7 @@ const inUse = (field) => isText(field) && (field === document.activeElement || c
 const holdsText = (node) =>
   node.nodeType === Node.ELEMENT_NODE && (inUse(node) || [...node.querySelectorAll("textarea, input")].some(inUse));
 
-// Forms without an id are what they do; of two that do the same, the first is the first.
+// Identifies forms without an id by their action, then by their order.
 function name(part) {
   for (const role of ["live", "away", "said"]) {
     const one = part.querySelector(`[data-${role}]:not([id])`);
@@ -33,7 +32,7 @@ function name(part) {
   }
 }
 
-// A form that came under a finger a moment ago is not what was aimed at: for that long it looks faint and takes no press.
+// A form that just appeared is dimmed and ignores clicks for this long, as the user was aiming at something else.
 const AIMING = 600;
 
 const callbacks = {
@@ -61,9 +60,9 @@ export function renew(old, fresh) {
   const chosen = [...old.querySelectorAll("select")].map((list) => [list, list.value]);
   const written = [...old.querySelectorAll("textarea")].filter(changed).map((box) => [box, box.defaultValue]);
   Idiomorph.morph(old, [...fresh.childNodes], { morphStyle: "innerHTML", callbacks });
-  for (const [box, before] of written) box.defaultValue = before; // a refusal brings it back: it is still unsent
+  for (const [box, before] of written) box.defaultValue = before; // text returned with an error is still unsaved
   for (const [list, value] of chosen) {
     if (list.value === value) continue;
-    list.value = value; // nothing is chosen when it is no longer offered
+    list.value = value; // clears the selection if the option is gone
   }
 }

@@ -1,6 +1,6 @@
-// A tablet that many people use one after the other: when nobody touches it, it goes back to its start by itself, and
-// a page that the browser kept is asked for again. <body data-kiosk="/booth/…" data-seconds="60">.
-// No module, and no syntax after 2015: an old tablet that runs scripts ignores <noscript>.
+// Returns a shared tablet to its start page when idle, and reloads pages restored from the browser's cache. <body
+// data-kiosk="/booth/…" data-seconds="60">. A classic ES2015 script, because an old tablet that runs scripts ignores
+// <noscript>.
 const { kiosk: start, seconds } = document.body.dataset;
 const patience = Number(seconds) * 1000;
 const WARN = 15000;
@@ -10,7 +10,7 @@ let touched = Date.now();
 function look() {
   const left = touched + patience - Date.now();
   if (left <= 0) {
-    clearInterval(looking); // a second call would break off the first, again and again where the start comes slowly
+    clearInterval(looking); // repeated calls would keep aborting a slow navigation
     location.replace(start);
     return;
   }

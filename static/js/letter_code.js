@@ -1,5 +1,5 @@
-// The square code of a letter or a slip carries its code behind the #, which browsers send to nobody. It is put into the field
-// and taken out of the address, so that neither the history nor anybody looking on keeps it.
+// The QR code of a letter or slip has its code in the URL fragment, which browsers do not send. Moves it into the
+// field, so that it stays out of the history and the address bar.
 const field = document.querySelector("[data-letter-code]");
 
 function take() {

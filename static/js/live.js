@@ -1,6 +1,5 @@
-// Pages that watch a running session. Each second they ask whether anything changed (304 while nothing did); then the
-// drawn part, or on a member's and the chair's page the page itself, is renewed without touching what somebody is using.
-// Without scripts, and where one fails, the pages work by reloading and their forms as any other.
+// Live session pages poll every second (304 if unchanged), then update the live section, or the whole page for members
+// and the chair, without disturbing input. Without it the pages work by reloading and ordinary forms.
 import { renew } from "./keep_in_use.js";
 import { patience } from "./supervise/patience.js";
 
@@ -12,7 +11,7 @@ const root = document.querySelector("[data-live]");
 const away = document.querySelector("[data-away]");
 const own = root.hasAttribute("data-own");
 let tag = root.dataset.tag;
-let ahead = Date.parse(root.dataset.now) - Date.now(); // the server's clock beside this one's, read anew at each change
+let ahead = Date.parse(root.dataset.now) - Date.now(); // the server clock's offset, updated on each change
 let failed = 0;
 let timer = 0;
 let asking = false;
@@ -35,7 +34,7 @@ function found() {
 }
 
 async function look() {
-  if (document.hidden) return; // asked again when it is seen
+  if (document.hidden) return; // polling resumes when visible
   if (asking) return;
   asking = true;
   try {
@@ -65,10 +64,10 @@ async function ask() {
   tick();
 }
 
-// Somebody's own page is fetched as a reload would.
+// Fetches the user's whole page, as a reload would.
 async function anew() {
   const answer = await fetch(location.href, { cache: "no-store", signal: patience(PATIENCE) });
-  if (answer.redirected) return location.assign(answer.url); // the sign-in has ended; it leads back here
+  if (answer.redirected) return location.assign(answer.url); // signed out; signing in returns here
   if (!answer.ok) throw new Error(String(answer.status));
   await show(await answer.text());
 }
@@ -81,7 +80,7 @@ async function show(html) {
   tick();
 }
 
-// -- what is under a finger does not change until the finger is lifted and the press is done ------------------------
+// Updates wait until a touch or click has finished.
 
 let pressed = null;
 
@@ -89,7 +88,7 @@ function press() {
   let lift;
   const done = new Promise((resolve) => (lift = resolve));
   pressed = { done, lift };
-  release(PATIENCE); // should its end never be told
+  release(PATIENCE); // in case no end event fires
 }
 
 const lifted = () => pressed?.done;
@@ -107,9 +106,9 @@ addEventListener("pointerdown", press, true);
 addEventListener("pointerup", () => release(PRESSING), true);
 addEventListener("pointercancel", () => release(0), true);
 
-// -- pressing a button: sent without leaving the page, so that a broken line loses nothing --------------------------
+// Forms are submitted in the background, so that a lost connection loses no input.
 
-let button = null; // for browsers whose forms do not tell which one
+let button = null; // for browsers without event.submitter
 
 document.addEventListener("click", (event) => {
   button = event.target.closest("button, input[type=submit]");
@@ -129,7 +128,7 @@ document.addEventListener("submit", (event) => {
   send(form, body);
 });
 
-// With each member goes the name that stood beside the tick: the server refuses what does not belong together.
+// Sends each ticked member's displayed name too, so that the server can reject a mismatch.
 function bodyOf(form, by) {
   const body = new URLSearchParams(new FormData(form));
   if (by?.name) body.append(by.name, by.value);
@@ -143,7 +142,7 @@ function bodyOf(form, by) {
 }
 
 async function send(form, body) {
-  const broken = navigator.onLine ? root.dataset.unsure : root.dataset.unsent; // only its answer may be lost
+  const broken = navigator.onLine ? root.dataset.unsure : root.dataset.unsent; // it may have arrived
   say("");
   try {
     const answer = await fetch(form.action, { method: "POST", body, signal: patience(4 * PATIENCE) });
@@ -167,12 +166,12 @@ async function sent(answer, form) {
     return show(html);
   }
   const refusal = new DOMParser().parseFromString(html, "text/html").querySelector(".refusal");
-  if (!refusal) return show(html); // the page itself, with what has to be mended
+  if (!refusal) return show(html); // the page with its validation errors
   say([...refusal.querySelectorAll("p:not(.buttons)")].map((p) => p.textContent.trim()).join(""));
   await anew();
 }
 
-// What was sent need not be kept.
+// Resets a submitted form.
 function forget(form) {
   form.reset();
   form.closest("details[open]")?.removeAttribute("open");
@@ -188,7 +187,7 @@ function say(words) {
   if (words) place.scrollIntoView({ block: "center" });
 }
 
-// -- what runs by itself: the time left, the code at the door ---------------------------------------------------------
+// Timers: the countdown and the check-in code.
 
 function tick() {
   const now = Date.now() + ahead;

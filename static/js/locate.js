@@ -1,4 +1,4 @@
-// "Where I am now" for a report: a button that appears only where the phone can tell.
+// Shows a report's "use my location" button if geolocation is available.
 const place = document.querySelector("[data-locate]");
 const { here, found, failed } = place.dataset;
 const [lon, lat] = ["lon", "lat"].map((name) => place.querySelector(`[name=${name}]`));

@@ -1,8 +1,8 @@
-// A form is sent once, however often its button is pressed. The server refuses a second one as well.
+// Prevents double submission. The server also rejects duplicates.
 document.addEventListener("submit", (event) => {
   const form = event.target;
   if (!(form instanceof HTMLFormElement) || !form.matches("[data-once]")) return;
-  if (event.submitter?.formTarget === "_blank") return; // printed in another tab: it is still to be sent
+  if (event.submitter?.formTarget === "_blank") return; // printing in another tab does not count
   if (form.dataset.sent) {
     event.preventDefault();
     return;
@@ -11,7 +11,7 @@ document.addEventListener("submit", (event) => {
   if (event.submitter) event.submitter.setAttribute("aria-disabled", "true");
 });
 
-// Coming back with the browser's button shows the page as it was: let it be sent again.
+// Re-enable the forms when the back button restores the page.
 window.addEventListener("pageshow", (event) => {
   if (!event.persisted) return;
   for (const form of document.querySelectorAll("form[data-sent]")) {

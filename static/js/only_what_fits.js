@@ -1,5 +1,5 @@
-// Parts of a form that matter only with certain answers: data-when="rule=mes form=points" shows the part when one of
-// the named answers is given. Without this every part is shown, each with a hint on when it matters.
+// Conditional form sections: data-when="rule=mes form=points" shows a section if any listed answer is selected. Without
+// it every section is shown, with a hint on when it applies.
 const parts = [...document.querySelectorAll("[data-when]")];
 const given = (form, name, value) =>
   [...form.elements].some(
@@ -10,7 +10,7 @@ function show() {
   for (const part of parts) {
     const form = part.closest("form");
     const fits = part.dataset.when.split(" ").some((one) => given(form, ...one.split("=")));
-    // A field with an error stays in sight, so that it can be put right.
+    // A field with an error stays visible, so that it can be corrected.
     part.hidden = !fits && !part.querySelector("[aria-invalid]");
   }
 }

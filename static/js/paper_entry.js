@@ -1,5 +1,5 @@
-// Typing ballots in: a wrong serial is noticed while typing, Enter goes on, and the page stays where it is.
-// Without this module the same form is sent and comes back; the server checks everything again.
+// Paper ballot entry: validates the serial number while typing, advances on Enter and submits without reloading.
+// Without it the form is submitted normally. The server validates again.
 const DAMM = [
   "0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
   "3674209581", "5869720134", "8945362017", "9438617205", "2581436790",

@@ -1,5 +1,5 @@
 // Previews chosen photos, adds to them on each choice, and shrinks large ones so that they upload quickly.
-const MAX_WIDTH = 1920; // the server keeps no more
+const MAX_WIDTH = 1920; // the widest size stored
 const PREVIEW_WIDTH = 320;
 const LARGE_BYTES = 1_000_000;
 const picker = document.querySelector("[data-photos]");

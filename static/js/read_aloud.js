@@ -1,4 +1,4 @@
-// Reads the page's text to people who find reading hard, where the browser has a voice for it.
+// Reads the page aloud if the browser has a suitable voice.
 const button = document.querySelector("[data-read-aloud]");
 const voice = window.speechSynthesis;
 

@@ -1,6 +1,6 @@
-// The voting page: what is chosen so far, and buttons beside the numbers. It only tells; the server decides.
-// <fieldset data-choosing="approval|budgeted|ranked|points" data-limit="3" data-budget="(fen)">; ticks are
-// <input type=checkbox data-cost="(fen)">, numbers stand in [data-entry] of their <li>.
+// Shows a ballot's running total and adds buttons to its number fields. The server validates again. <fieldset
+// data-choosing="approval|budgeted|ranked|points" data-limit="3" data-budget="(fen)">; choices are <input type=checkbox
+// data-cost="(fen)">, numbers are in [data-entry] of their <li>.
 const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 // As the `spoken` filter: shortened, never rounded.
 function money(fen) {
@@ -9,7 +9,7 @@ function money(fen) {
   return fen >= 1e6 && fen % 1e4 === 0 ? `${fen / 1e6}万元` : `${sign}${digits}元`;
 }
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
-const plain = (typed) => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // 10² is no number
+const plain = (typed) => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // reject 10²
 const number = (input) => Number.parseInt(plain(input.value), 10) || 0;
 const numbers = (group) => [...group.querySelectorAll("[data-entry] input")];
 
@@ -88,7 +88,7 @@ function button(group, input, word, sign, press) {
   return made;
 }
 
-// − and + beside points; nothing below 0, an empty field instead of 0.
+// Adds − and + buttons for points. The minimum, 0, is shown as empty.
 function addSteps(group) {
   for (const input of numbers(group)) {
     const step = (by) => () => (input.value = Math.max(0, number(input) + by) || "");
@@ -99,7 +99,7 @@ function addSteps(group) {
   }
 }
 
-// Put at the end of the order, one place forward, one place back.
+// Adds ranking buttons: append, move up and move down.
 function addMoves(group) {
   const swap = (input, by) => () => {
     const order = placed(group);

@@ -1,5 +1,5 @@
-// While a proposal is typed: what is like it, and what such things cost, is shown beside the fields. One question a
-// pause, the newest answer counts. Without this the step before submitting and a button show the same.
+// Shows similar proposals and typical costs while typing. Requests are debounced, and the latest wins. Without it a
+// button and the review step show the same.
 const PAUSE = 600;
 const LONGEST = 400;
 const form = document.querySelector("[data-similar]")?.closest("form");
@@ -20,12 +20,12 @@ function watch(box, address, names, question) {
     waiting = new AbortController();
     try {
       const answer = await fetch(`${address}?${said}`, { signal: waiting.signal, redirect: "manual" });
-      if (!answer.ok) return; // also when it is led to the sign-in page
+      if (!answer.ok) return; // including a redirect to sign-in
       asked = said;
       const html = await answer.text();
       if (html.trim() !== box.innerHTML.trim()) box.innerHTML = html;
     } catch {
-      // the network is away or a newer question was asked
+      // offline, or superseded by a newer request
     }
   }
 

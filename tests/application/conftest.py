@@ -1,4 +1,4 @@
-"""The tests that walk every page stand on the seeded database."""
+"""Fixtures that give the seeded database to tests that visit every page."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def database_url(
 
 @pytest.fixture
 def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
-    """When the seed was left."""
+    """For seeded tests, the clock starts when the seed data ends."""
     from conftest import START
 
     if request.node.get_closest_marker("seeded"):

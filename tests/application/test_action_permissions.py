@@ -1,6 +1,6 @@
-"""One function per act, and its first care is who may: what a view, a job or a command calls asks `permit`.
+"""Every action that a view, job or command calls checks its permission with `permit`.
 
-A function that only other acts and answers call is a consequence of an act that asked already.
+Functions called only by other actions and hooks rely on their caller's check.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ WITHOUT = {
     "community/places/actions.py import_calendar": "by whoever operates the machine",
     "community/places/map_actions.py put_map": "by whoever operates the machine",
 }
-"""What is called from outside and does not ask, and why it need not."""
+"""Entry points that do not call `permit`, with the reason."""
 ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "ops/startup.py")
 
 
 def actions() -> dict[str, ast.FunctionDef]:
-    """Every public function of every file of actions that takes `by`."""
+    """Return the public functions in action modules that take `by`."""
     return {
         f"{path.relative_to(PACKAGE)} {node.name}": node
         for path in sorted(PACKAGE.rglob("*actions*.py"))
@@ -109,7 +109,7 @@ def test_every_externally_called_action_checks_permission() -> None:
 
 
 def test_every_permission_name_used_is_declared() -> None:
-    """What `permit` and `may` name as text is in some package's access.ACTS."""
+    """Every literal passed to `permit` or `may` is in some package's `access.ACTS`."""
     from micro_projects import registry
 
     table = {act for module in registry.modules("access") for act in getattr(module, "ACTS", {})}

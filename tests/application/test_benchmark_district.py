@@ -1,4 +1,4 @@
-"""The district that benchmarks measure is a true one: filled in bulk, and doctor finds nothing."""
+"""The bulk-generated benchmark district passes `doctor`."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""docs/reference/compatibility.md promises what there is: each command with its flags, each setting."""
+"""docs/reference/compatibility.md lists every command, flag and setting."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from support.code import ROOT
 
 PAGE = (ROOT / "docs" / "reference" / "compatibility.md").read_text()
 TAKEN_ON = {"verify", "witness"}
-"""They read their own arguments."""
+"""Commands that parse their own arguments."""
 
 
 def section(title: str) -> str:
@@ -23,7 +23,7 @@ def section(title: str) -> str:
 
 
 def commands(group: click.Group, before: str = "") -> Iterator[tuple[str, set[str]]]:
-    """Every command's whole name and its flags."""
+    """Return every command's full name and flags."""
     for name, command in group.commands.items():
         if isinstance(command, click.Group):
             yield from commands(command, f"{before}{name} ")

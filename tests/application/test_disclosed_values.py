@@ -1,6 +1,6 @@
 """No kind of disclosure shows an amount, a date or a code in its stored form.
 
-The schemas say which values those are, and `support.disclosed` holds every entry written in a test to its schema.
+The schemas identify those values, and `support.disclosure_check` validates every entry against its schema.
 """
 
 from __future__ import annotations
@@ -96,7 +96,7 @@ def test_no_kind_of_disclosure_shows_a_raw_amount_date_or_code(app: Flask) -> No
         for kind in disclosure_kinds:
             schema = json.loads((SCHEMAS / f"{kind.code}.json").read_text(encoding="utf-8"))
             for facts, raw, expected in generate_samples(schema, schema.get("$defs", {})):
-                # Notices, previews, prints and dossiers all come from `showing.content`.
+                # Notices, previews, prints and dossiers all come from `display.content`.
                 page = collect_text(template_blocks.block(display.content(kind.code, facts)))
                 bundle = re.sub("<.*?>", " ", FactRenderer(vocabulary, kind.code).render_record(facts))
                 checked += 1

@@ -1,4 +1,4 @@
-"""What is disclosed is listed, has a schema, and every key and code of it a word that people understand."""
+"""Every kind of disclosure is documented, has a schema, and has a label for each key and code."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
 
 
 def walk_subschemas(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
-    """Every schema inside one, with the property it is of."""
+    """Yield every nested schema with its property name."""
     if isinstance(node, list):
         for item in node:
             yield from walk_subschemas(item, key)
@@ -102,7 +102,7 @@ def test_every_schema_key_and_code_has_display_label() -> None:
         if code == "notice.C1":
             silent = {
                 line for line in silent if "notice.C1: " not in line or "=" in line
-            }  # its table has its own words
+            }  # its table has its own labels
     assert not silent
 
 
@@ -121,7 +121,7 @@ def test_generated_proposal_schemas_are_up_to_date() -> None:
 
 
 def test_every_disclosure_kind_is_used_in_source() -> None:
-    """By its code, or by the first word of one that is put together (``f"money.{act}"``)."""
+    """A kind is matched by its code, or by the prefix of a computed one (``f"money.{act}"``)."""
     strings = set()
     for path in files(".py", under=("micro_projects",)):
         if path.name != "disclosures.py":

@@ -1,4 +1,4 @@
-"""What the documents list is what is there."""
+"""What the documentation names exists in the code."""
 
 import re
 
@@ -33,7 +33,7 @@ def test_documentation_has_no_broken_relative_links() -> None:
 
 
 def test_modules_named_in_docs_and_comments_exist() -> None:
-    """``codes/validation.py`` stands for any path that ends so."""
+    """``codes/validation.py`` matches any path with that ending."""
     ends = {"/".join(path.parts[start:]) for path in tracked() for start in range(len(path.parts))}
     pages = [path for path in tracked() if path.suffix == ".md" and path.parts[0] != "tests"]
     gone = []

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
 MARK = "今名"
-"""Before every Chinese name from now on: it shows where a page reads the place itself, not words that were kept."""
+"""Prefixed to every Chinese area name, to tell names read from the area from those in stored text."""
 READERS = ("worker1", "resident01", "admin", "finance", "officer", "moderator", "auditor")
 OWN = ("/desk", "/account", "/account/data")
 

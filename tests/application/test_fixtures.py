@@ -1,4 +1,4 @@
-"""What all tests stand on does what it says."""
+"""The shared fixtures behave as documented."""
 
 import socket
 

@@ -1,4 +1,4 @@
-"""Words that were hidden stand on no page and in no file, of whatever kind they are and whoever asks."""
+"""Hidden content of any kind appears on no page and in no file, for any user."""
 
 import re
 import zipfile
@@ -29,7 +29,7 @@ LEADS = re.compile(r'href="(/disclosures/[^/]+/(\d+)/withhold\?part=([^"]+))"')
 
 
 def hide_all(founded):
-    """What was said, by its words; all of it reported and hidden."""
+    """Report and hide every contribution; return them by their text."""
     hidden = {}
     for n, contribution in enumerate(db.session.scalars(select(Contribution)).all()):
         content = review_queries.get_contribution_text(contribution.kind, contribution.said_id)
@@ -103,5 +103,5 @@ def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
     for path in sorted(paths):
         body = unpacked(client.get(path).data)
         found += [(path, kind, text) for text, (kind, _) in hidden.items() if text and text.encode() in body]
-    # What a notice quoted before stands in the signed log, and leaves it by a redaction only.
+    # Text that a notice already quoted is in the signed log, and only a redaction removes it.
     assert [hit for hit in found if not (hit[0].startswith("/evidence/") and hit[2].encode() in logged)] == []

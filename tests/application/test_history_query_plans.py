@@ -1,4 +1,4 @@
-"""What years leave behind is not read to say what waits today: asked of SQLite's own plans."""
+"""Queries for pending work do not scan past years, according to SQLite's query plans."""
 
 from collections.abc import Callable
 
@@ -19,7 +19,7 @@ FINANCE = Actor(1, "", (Holding("finance", 2, "QH/FT/"),), ())
 
 
 def explain_queries(work: Callable[[], object]) -> str:
-    """The steps of all that it asks, one a line."""
+    """Return the plans of all queries run, one step per line."""
     asked = []
 
     def hear(_connection, _cursor, statement, values, *_):

@@ -1,4 +1,4 @@
-"""An office's machine: set to GBK, with folders named in Chinese."""
+"""The application works under a GBK locale and in folders with Chinese names."""
 
 import ast
 import json
@@ -55,7 +55,7 @@ def test_home_folder_with_special_characters_works_or_is_refused(tmp_path: Path)
         with pytest.raises(WrongSetting, match=r"MICRO_PROJECTS_HOME has a \?"):
             from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / name)})
     assert list(tmp_path.iterdir()) == [home]
-    (tmp_path / "a").touch()  # where it was put before such a name was refused
+    (tmp_path / "a").touch()  # the path used before such names were rejected
     kept = from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / "a?b")})
     assert make_url(kept.database_url).database == str(tmp_path / "a")
 

@@ -1,4 +1,4 @@
-"""No address is a fault: a number that no table holds, a key that is none, another host, a way out of the application."""
+"""Malformed URLs cause no server error or external redirect: huge ids, invalid keys and foreign hosts."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _LAST = re.compile(r"\d+(?=\D*$)")
 def test_odd_ids_and_page_keys_never_cause_server_error(
     app: Flask, login: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Every other key is tried where the first one was read: elsewhere the page is the same."""
+    """Further keys are tried only on pages that read the first; other pages ignore them."""
     read: list[str] = []
     get = ImmutableMultiDict.get
 
@@ -48,7 +48,7 @@ def test_odd_ids_and_page_keys_never_cause_server_error(
         for tried in tries:
             if tried != tries[0] and "after=" in tried and not read:
                 continue
-            status = client.get(tried).status_code  # an unexpected error reaches the test by itself
+            status = client.get(tried).status_code  # an unexpected error propagates to the test
             assert status < 500, f"{tried}: {status}"
             walked += 1
         paged += bool(read)

@@ -1,4 +1,4 @@
-"""Nobody but its parties and the mediator reads a mediation: on no page, in no file, not in the database without its key."""
+"""Only the parties and the mediator can read a mediation, and it is encrypted in the database."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def signed_in(app: Flask, login: str):  # type: ignore[no-untyped-def]
 
 
 def find_secrets(body: bytes) -> list[str]:
-    """The secrets in an answer, packed or not."""
+    """Return the secrets found in a response, including inside archives."""
     parts = [body]
     if body.startswith(b"PK"):
         with zipfile.ZipFile(BytesIO(body)) as packed:
@@ -57,10 +57,10 @@ def tokens() -> tuple[str, str]:
 
 
 def test_user_with_every_role_sees_no_mediation_content(app: Flask, founded: Founded) -> None:
-    """One who is administrator, auditor, officer, worker and mediator at once, in the whole district."""
+    """The user is administrator, auditor, officer, worker and mediator for the whole district."""
     with app.app_context(), begin_write() as now:
         person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
-        for role in set(ROLES) - {"counsel"}:  # who answers the questions of residents
+        for role in set(ROLES) - {"counsel"}:  # the counsel may read residents' legal questions
             people_actions.add_role_holding(CLOCK_ACTOR, founded.district, person, role, since, None, now)
         mediation, question = tokens()
     client = signed_in(app, "resident50")

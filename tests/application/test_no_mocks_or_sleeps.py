@@ -1,7 +1,8 @@
-"""Tests run the product's own functions, and wait for something rather than for some time.
+"""Tests run the application's real functions, and wait for conditions instead of sleeping.
 
-A test may give a constant another value, and stand in for a library or the operating system. To make ours fail, give it
-a real cause; to count, `support/statements.py` and `support/work_counter.py`; to answer or hear a call, `support/hook_registration.py`.
+A test may change a constant, or replace a library or the operating system. Provoke failures by their real cause.
+Count work with `support/statements.py` and `support/work_counter.py`, and implement hooks with
+`support/hook_registration.py`.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from support.code import files, parsed
 
 OURS = ("micro_projects", "config", "wsgi")
 ALLOWED_PATCHES = {
-    # these look at what every test does, and then call the real one
+    # these observe every test, then call the real function
     "support/scheduler_check.py": {"scheduler.list_candidate_jobs", "scheduler.due_of"},
     "support/audit_scope_check.py": {"audit_trail._build_entry_values"},
     "support/disclosure_check.py": {"writer._write_entry"},
@@ -34,8 +35,8 @@ ALLOWED_PATCHES = {
     "support/hook_registration.py": {"binding.hook.functions"},
     # the string API is tried on hooks emptied for the test
     "compat/test_calls.py": {"event.functions", "hook.functions"},
-    # the council's rules of order are tried on a motion of any purpose, without the months that lead to one;
-    # real motions: test_path.py, test_recusals.py and test_subdistrict_decisions.py of the council, and the journeys
+    # the rules of order are tested on a stand-in motion, without the months that lead to a real one;
+    # real motions: the journeys and the council's test_end_to_end.py, test_recusals.py, test_subdistrict_decisions.py
     "builders/council.py": {"hook.functions"},
 }
 
@@ -62,7 +63,7 @@ def called_name(call: ast.Call) -> str:
 
 
 def find_patches(tree: ast.Module) -> Iterator[str]:
-    """What is patched or assigned and may be a function of ours; a patch of what is not imported may be."""
+    """Find patches and assignments that may replace an application function, including targets of unknown origin."""
     source = imported(tree)
     for node in ast.walk(tree):
         import_line = ast.unparse(node) if isinstance(node, ast.Import | ast.ImportFrom) else ""
@@ -82,7 +83,7 @@ def find_patches(tree: ast.Module) -> Iterator[str]:
 
 
 def find_sleeps(node: ast.AST) -> Iterator[int]:
-    """Lines that let time pass, but for those in a loop: it asks another process again, until that is ready."""
+    """Find lines that sleep, except in loops that poll another process."""
     if isinstance(node, ast.Call) and called_name(node) in ("sleep", "wait_for_timeout"):
         yield node.lineno
     if not isinstance(node, ast.While | ast.For):

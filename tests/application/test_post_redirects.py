@@ -1,4 +1,4 @@
-"""Every form leads on to a page that can be loaded again; those whose answer is itself the page are listed, with why."""
+"""Every form redirects after POST, except those listed with a reason."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def test_every_post_view_redirects_unless_listed(app: Flask) -> None:
 
 
 def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
-    """Whether a view, or a function of pages that it calls, redirects."""
+    """Return whether a view, or a view helper that it calls, redirects."""
     view = inspect.unwrap(view)
     if view in seen:
         return False
@@ -39,7 +39,7 @@ def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
 
 
 def _is_redirecting_form_handler(node: ast.AST) -> bool:
-    """`handle_form`, unless what comes then is a page."""
+    """Return whether this is a `handle_form` call that redirects instead of rendering a page."""
     if not (isinstance(node, ast.Call) and ast.unparse(node.func) == "handle_form"):
         return False
     return "make_response" not in ast.unparse(node.args[3])

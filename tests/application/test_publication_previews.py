@@ -1,7 +1,6 @@
-"""Whoever publishes sees it first: every view whose act reaches the public log uses `publish`, or is named here with why.
+"""Every view that writes to the public log previews it with `publish`, or is listed here with a reason.
 
-Reached is what calls lead to by name, within a module and through imported modules; what one package tells another is
-not followed.
+Calls are followed by name, within a module and through imports. Hooks are not followed.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ LISTED = "its own page lists the parts, the ground and both offices before"
 LATER = "nothing is published yet: the notice D1 tells of it"
 BUTTON = "one fixed sentence, which the button says"
 LIVE = ("deliberation.council.live.views", "deliberation.council.motions.vote_views")
-"""In a running session: what is published was said aloud in the room, and the next word waits for the press."""
+"""Live session actions: what they publish was already said aloud, and a preview would hold up the room."""
 UNSHOWN = {
     "deliberation.council.paper_records.views.enter_record": "a dry run: the second attendee previews and publishes",
     "execution.procurement.views.open_quotations": SEALED,
@@ -70,7 +69,7 @@ def modules() -> dict[str, ast.Module]:
 
 
 def imported(tree: ast.Module) -> dict[str, tuple[str, str]]:
-    """Local name → (module, name in it; empty: the module itself)."""
+    """Map each imported name to (module, attribute); the attribute is empty for a module."""
     found = {}
     for node in tree.body:
         if isinstance(node, ast.ImportFrom) and node.module:
@@ -84,7 +83,7 @@ def imported(tree: ast.Module) -> dict[str, tuple[str, str]]:
 
 @lru_cache
 def graph() -> dict[tuple[str, str], set[tuple[str, str]]]:
-    """Which function names which others."""
+    """Return the functions that each function refers to."""
     edges: dict[tuple[str, str], set[tuple[str, str]]] = {}
     for name, tree in modules().items():
         known = imported(tree)
@@ -108,7 +107,7 @@ def _referenced_functions(
 
 @lru_cache
 def find_publishing_functions() -> set[tuple[str, str]]:
-    """Every function from which the log is reached."""
+    """Return every function that can write to the public log."""
     reached = {LOG}
     while True:
         more = {f for f, to in graph().items() if f not in reached and to & reached}
@@ -118,7 +117,7 @@ def find_publishing_functions() -> set[tuple[str, str]]:
 
 
 def views_within(transaction: str) -> set[str]:
-    """Functions of views that open this transaction around something that publishes."""
+    """Return the view functions that publish inside this kind of transaction."""
     found = set()
     for name, tree in modules().items():
         if not name.endswith(("views", "form_handling", "phone.submissions")):
@@ -135,7 +134,7 @@ def views_within(transaction: str) -> set[str]:
 
 
 def _opens_transaction(node: ast.FunctionDef, transaction: str) -> bool:
-    """Whether it is opened here, or handed to what opens it; `handle_form` opens `begin_write` when it is told nothing."""
+    """Return whether the transaction is opened here or passed on; `handle_form` defaults to `begin_write`."""
     return any(
         (isinstance(child, ast.Name) and child.id == transaction and isinstance(child.ctx, ast.Load))
         or (

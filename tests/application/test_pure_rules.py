@@ -1,4 +1,4 @@
-"""Rules and the kernel are plain Python: a fresh interpreter imports them all and has no web, no database."""
+"""Importing the rules and the kernel loads no web or database library."""
 
 import json
 import re
@@ -41,7 +41,7 @@ def test_rules_and_kernel_load_neither_web_nor_database() -> None:
 
 
 def test_rules_never_read_system_time() -> None:
-    """What time it is comes in as an argument; only kernel/clock.py may ask the machine."""
+    """The time is passed in; only kernel/clock.py may read the system clock."""
     asks = ("datetime.now(", "date.today(", "time.time(", "utcnow(", "datetime.today(")
     wrong = []
     for name in pure_modules():
@@ -53,7 +53,7 @@ def test_rules_never_read_system_time() -> None:
 
 
 def test_dates_are_never_taken_from_utc_timestamps() -> None:
-    """Until eight in the morning that is yesterday."""
+    """Before 08:00 in China, the UTC date is the previous day."""
     in_utc = re.compile(r"(\bnow\(\)|\w_at)\.(date\(\)|year\b|month\b|day\b|hour\b)")
     files = [*(ROOT / "micro_projects").rglob("*.py"), *(ROOT / "templates").rglob("*.html")]
     assert [path.name for path in files if "demo" not in path.parts and in_utc.search(path.read_text())] == []

@@ -1,4 +1,4 @@
-"""A proposal's page asks few questions in every state; what every page asks is counted as each role opens it."""
+"""A proposal's page makes few queries in every state. test_roles.py counts the queries of all pages."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_proposal_page_stays_within_query_budget_in_every_state(app: Flask) -> N
         query = select(SubjectRow.code, Proposal.state).join(Proposal, Proposal.id == SubjectRow.id)
         pages = [(f"/proposals/{row.code}", row.state) for row in db.session.execute(query)]
     client = app.test_client()
-    client.get(pages[0][0])  # what is read once for all: the calendar, the map
+    client.get(pages[0][0])  # warms the calendar and map caches
     counts = {}
     for path, state in pages:
         with record_statements() as statements:
@@ -36,7 +36,7 @@ def test_proposal_page_stays_within_query_budget_in_every_state(app: Flask) -> N
 
 
 def find_replanned_queries(database: str, asked: dict[str, tuple]) -> list[str]:
-    """Those of the questions that SQLite plans when they come a second time: while it plans, it asks for leave."""
+    """Return the queries that SQLite plans again on a second run, detected through its authoriser callback."""
     authorizations, again = [], []
     with closing(sqlite3.connect(database)) as connection:
         connection.set_authorizer(lambda *what: authorizations.append(what) or sqlite3.SQLITE_OK)
@@ -50,7 +50,7 @@ def find_replanned_queries(database: str, asked: dict[str, tuple]) -> list[str]:
 
 
 def record_queries(app: Flask) -> tuple[str, dict[str, tuple]]:
-    """Its database, and what is asked of it from now on."""
+    """Return the database and a record of all later queries."""
     with app.app_context():
         engine = db.engine
     usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
@@ -64,7 +64,7 @@ def record_queries(app: Flask) -> tuple[str, dict[str, tuple]]:
 
 
 def test_sqlite_reuses_query_plans_of_common_pages(app: Flask) -> None:
-    """What the condition of a partial index names is compared with a `fixed` value."""
+    """Columns in a partial index's condition must be compared with a `fixed` value."""
     database, asked = record_queries(app)
     for login in ("resident01", "finance"):
         client = app.test_client()
@@ -75,7 +75,7 @@ def test_sqlite_reuses_query_plans_of_common_pages(app: Flask) -> None:
 
 
 def test_sqlite_reuses_query_plans_of_scheduler(app: Flask) -> None:
-    """Those of the kinds of work that sleep, too."""
+    """This includes the queries of idle jobs."""
     database, asked = record_queries(app)
     scheduler.tick(app)
     with app.app_context():

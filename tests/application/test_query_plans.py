@@ -1,7 +1,6 @@
-"""What is asked about one person, household or entry does not read a whole district's journal, letters, roll, log,
-proposals, notices, ledger, voting codes, messages or whatever else grows with it.
+"""Lookups of one person, household or entry do not scan tables that grow with the district.
 
-SQLite is given no statistics, so it plans for these empty tables as it does for full ones.
+SQLite has no statistics here, so it plans for these empty tables as it does for full ones.
 """
 
 import re
@@ -147,7 +146,7 @@ def test_lookup_uses_index_instead_of_scanning_large_table(inside, what):
 
 
 def test_unfinished_notices_query_searches_only_own_cycle(inside):
-    """Each tick asks it of every cycle; notices without a period are never let go, and only get more."""
+    """Every tick runs this for every cycle, and notices without a period are never released, so they accumulate."""
     assert [step for step in plan_of(lambda: log_queries.unfinished(1)) if "released_at" in step] == []
 
 
@@ -182,12 +181,12 @@ def steps(plan):
 
 @pytest.mark.postgres
 def test_postgresql_finds_household_members_by_index(inside):
-    """Asked in the act that takes each paper ballot."""
+    """This query runs for each paper ballot handed in."""
     statements = []
     event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
     households.people_of(1, [1])
     (statement, parameters), ask = statements[-1], db.session.connection().exec_driver_sql
-    for method in ("seqscan", "hashjoin", "mergejoin"):  # as it plans once the roll is long
+    for method in ("seqscan", "hashjoin", "mergejoin"):  # forces the plan used for a large roll
         ask(f"SET LOCAL enable_{method} = off")
     [explanation] = ask(f"EXPLAIN (FORMAT JSON) {statement}", parameters).scalar_one()
     of_roll = [step for step in steps(explanation["Plan"]) if step.get("Relation Name") == "roll_entry"]
@@ -199,9 +198,9 @@ VOTERS, NEW = 1000, 99
 
 
 def insert_round_after_analyze(earlier):
-    """Rounds of which half have voted; the server has looked at all but the last."""
+    """Insert rounds with 50% turnout; PostgreSQL has statistics for all but the last."""
     ask = db.session.connection().exec_driver_sql
-    ask("SET LOCAL session_replication_role = replica")  # the rows alone, without what they point at
+    ask("SET LOCAL session_replication_role = replica")  # skips foreign key checks
     for number in (*range(1, earlier + 1), NEW):
         if number == NEW:
             ask("ANALYZE round_voter, roll_mark")

@@ -1,4 +1,4 @@
-"""A page costs the database the same with few proposals and with many: counted in SQLite's own steps, not in time."""
+"""A page's database work, measured in SQLite steps, does not grow with the number of proposals."""
 
 from itertools import count
 
@@ -34,5 +34,5 @@ def test_page_query_cost_does_not_grow_with_proposal_count(app, database_url, mo
         return {name: cost(path) for name, path in (PAGES | ENDED).items()}
 
     few, many = costs(50), costs(2_000)
-    assert few["list"] > 3 * STEPS  # so they are counted
+    assert few["list"] > 3 * STEPS  # proves that steps are being counted
     assert {name: steps for name, steps in many.items() if steps > few[name] + 2_000} == {}

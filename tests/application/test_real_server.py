@@ -1,4 +1,4 @@
-"""What the application answers, the server of `serve` can send: it is stricter than any client of the tests."""
+"""The production server, which is stricter than the test client, can send every response."""
 
 from __future__ import annotations
 
@@ -27,7 +27,12 @@ def test_real_server_serves_every_route_without_server_error(app, environment, c
     served = ServerProcess(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
     served.start()
     try:
-        for login in ("admin", "worker1", "finance", "auditor"):  # each opens what those before could not
+        for login in (
+            "admin",
+            "worker1",
+            "finance",
+            "auditor",
+        ):  # each opens pages denied to the earlier ones
             with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
                 Visitor(client, login).sign_in(PASSWORD)
                 answers = {path: client.get(path) for path in paths}

@@ -1,10 +1,10 @@
-"""Nothing tracked names somebody's machine, a package server or a place that pages would load from."""
+"""No tracked file names a developer's machine, a package server or an external asset host."""
 
 import re
 
 from support.code import ROOT, tracked
 
-# Spelled in pieces, so that this file may be looked at too.
+# Split into pieces so that this file passes its own check.
 FOLDERS = re.compile(
     r"(?<![\w.\-/{}>])/(?:" + "|".join(["wo" + "rk", "ro" + "ot", r"home/\w+", r"Us" + r"ers/\w+"]) + ")/"
 )

@@ -1,6 +1,6 @@
-"""Each role tries each page: never an error of ours, never a page that the access table denies; few questions, no write.
+"""Each role opens each page, with no server error, no unauthorised access and no write.
 
-A page asks the database a fixed, small number of questions: 8 for a visitor, 12 for somebody signed in.
+A page may make 8 queries for a visitor and 12 for a signed-in user.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ LOGINS = (
 )
 
 COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
-"""Whose questions are counted."""
+"""The users whose queries are counted."""
 MORE = {
     "audits.desk": 27,  # one statement for each group of red flags
     "audits.show_flag": 16,
@@ -63,8 +63,9 @@ MORE = {
     "reports.export_dossier": 16,
     "reports.export_archive": 16,
 }
-"""The desk asks every package what waits for somebody, the agenda what waits for the council; a bundle, the district's
-archive and one's own data hold everything."""
+"""Pages with a larger query budget. Task lists and agendas query every package; bundles, the district's archive and
+personal data exports contain everything.
+"""
 
 
 @pytest.mark.parametrize("login", LOGINS)
@@ -100,7 +101,7 @@ def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, l
 
 
 def _check_query_budget(client: Any, path: str, asked: list[str], most: int) -> list[str]:
-    """More questions than a page may ask. What is read once per process does not count: the page is opened again."""
+    """Report a page that exceeds its query budget. It is opened again so that per-process caches do not count."""
     if len(asked) > most:
         with record_statements() as asked:
             client.get(path, buffered=True)
@@ -132,9 +133,9 @@ def _may_somewhere(who, name: str) -> bool:  # type: ignore[no-untyped-def]
 
 
 TELL_NOTHING = {"neighbourhood.phone_answer", "people.roll_sample", "voting.simulation_sample"}
-"""Pages of another community that an office may open: sample files, and one that says it is not theirs."""
+"""Another community's pages that staff may open: sample files, and one that only says it is not theirs."""
 OF_NO_COMMUNITY = {"projects.speaker"}
-"""Firms are the whole district's."""
+"""Contractors belong to the whole district."""
 
 
 def test_staff_of_another_community_see_no_more_pages_than_a_resident(app: Flask, founded) -> None:

@@ -1,4 +1,4 @@
-"""Access is refused by default: every route names an act, and every act somebody who may."""
+"""Access is denied by default: every route names a permission, and every permission has a holder."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from support.client import Client
 from support.statements import record_statements
 
 FREE = {"static"}
-"""Files of the page itself: style, scripts, the mark."""
+"""Static assets: styles, scripts and the logo."""
 
 
 def test_every_route_requires_a_declared_permission(app: Flask) -> None:
@@ -49,7 +49,7 @@ BY_CODE = {
     "voting.tablet_cast",
     "council.tablet_vote",
 }
-"""Voting without an account: typing a code writes nothing but that one was wrong, casting asks for its ticket."""
+"""Voting without an account: entering a code records only failures, and casting requires its ticket."""
 BY_OPENING_CODE = {
     "founding.open_start",
     "founding.check",
@@ -57,7 +57,7 @@ BY_OPENING_CODE = {
     "founding.found",
     "founding.submit_wizard",
 }
-"""The first page, while there is no district: the terminal's code opens it."""
+"""Initial setup, which requires the code printed in the terminal."""
 BY_SLIP_OR_ROLL = {
     "people.activate",
     "people.choose_password",
@@ -66,7 +66,7 @@ BY_SLIP_OR_ROLL = {
     "people.register_address",
     "people.register_password",
 }
-"""Getting in for the first time: a slip's code, or what the roll confirms."""
+"""First sign-in, which requires an activation code or a match on the roll."""
 BY_WHOEVER_SEES_IT = {
     "neighbourhood.report_post",
     "neighbourhood.trouble_post",
@@ -77,11 +77,11 @@ BY_WHOEVER_SEES_IT = {
     "neighbourhood.leave",
     "neighbourhood.reply",
 }
-"""Reporting something broken is for everybody, a few times an hour; replying to the answer asks for the code."""
+"""Anyone may report a problem a few times an hour; replying to the answer requires the report's code."""
 
 
 def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None:
-    """Signing in and out, a language, looking a receipt up; a witness's line and a voter's code carry their own proof."""
+    """Sign-in, sign-out, language and receipt lookup. Cosignatures and voting codes authenticate themselves."""
     posts = {
         rule.endpoint
         for rule in app.url_map.iter_rules()
@@ -104,7 +104,7 @@ def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None
 
 
 def test_routes_allow_only_standard_methods_and_posts_need_csrf_token(app: Flask, client: Client) -> None:
-    """Nor by a token in the address. A witness's line carries its own proof."""
+    """A token in the URL is no exemption. A witness's cosignature authenticates itself."""
     client.form_token, unguarded = False, set()
     asked = {"query_string": {"csrf_token": client._token(None)}, "headers": {"Accept": PROBLEM}}
     for rule in app.url_map.iter_rules():

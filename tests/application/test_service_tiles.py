@@ -1,4 +1,4 @@
-"""The community's page leads to its five desks, each with what is open there."""
+"""The community's page links to its five services and shows what is open in each."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A setting that has no effect is named, and the secret that a start keeps for itself is never empty."""
+"""Unknown settings are reported, and the generated secret key is never empty."""
 
 from __future__ import annotations
 

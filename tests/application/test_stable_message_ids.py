@@ -1,4 +1,4 @@
-"""Where a fact is known by its words, they stay: stored rows and the database's guards keep the old ones."""
+"""Message ids that code compares must not change, because stored rows and triggers contain them."""
 
 import pytest
 from flask import Flask

@@ -1,4 +1,4 @@
-"""Statements that are put together once ask with each call's own values."""
+"""Cached statements use each call's own parameter values."""
 
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -113,7 +113,7 @@ def test_datetime_parameters_of_cached_statements_are_bound_as_utc(inside):
 
 
 def run_in_threads(work, threads=8):
-    """What each of several threads gets that begin together, and that Python turns between as often as it can."""
+    """Return the results of threads that start together and are switched as often as possible."""
     together, usual = Barrier(threads), sys.getswitchinterval()
 
     def run(_):
@@ -135,7 +135,7 @@ def test_concurrent_get_alias_calls_return_same_object():
 
 
 def test_concurrent_first_use_of_alias_resolves_its_own_columns():
-    """Any alias that is shared: also those within a statement that is built once, and SQLAlchemy's own."""
+    """This covers every shared alias, including those in cached statements and SQLAlchemy's own."""
     *_, last = Proposal.__table__.c
     for _ in range(60):
         alias = Proposal.__table__.alias("other")
@@ -144,7 +144,7 @@ def test_concurrent_first_use_of_alias_resolves_its_own_columns():
 
 
 def test_adding_filter_during_concurrent_first_execution_keeps_queries_distinct(inside):
-    """Wherever Python may turn to the other thread: after each call of a built-in function."""
+    """A thread switch is tried after each call of a built-in function."""
     subquery = select(literal(1).label("n")).subquery()
     nothing = subquery.c.n > 1
 

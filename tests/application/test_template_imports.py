@@ -1,4 +1,4 @@
-"""Macros imported with the page's context are made anew for every page; without it once, and then see none of it."""
+"""Macros imported with context are rebuilt for every page; those without it are cached and cannot read it."""
 
 import re
 from functools import cache

@@ -1,4 +1,4 @@
-"""Jinja finds out that a name or an address is wrong only in a branch that is taken; these look into every branch."""
+"""Names and URLs are checked in every template branch, since Jinja only checks the branches that run."""
 
 import ast
 
@@ -15,7 +15,7 @@ def calls(template):
 
 
 def defined_names(template):
-    """Its macros, those it imports, and what it sets."""
+    """Return a template's macros, imports and variables."""
     imported = (name for line in template.find_all(nodes.FromImport) for name in line.names)
     return (
         {macro.name for macro in template.find_all(nodes.Macro)}

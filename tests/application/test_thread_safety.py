@@ -1,4 +1,4 @@
-"""What a worker makes at its first use, while its other threads are at work too."""
+"""Lazy initialisation is safe while a worker's other threads are running."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.verification.verifying import source_export
 
 @contextmanager
 def parsing_during_gc(every: int) -> Iterator[None]:
-    """As another thread may whenever garbage is looked for, which is after `every` new objects."""
+    """Parse during each garbage collection, as another thread might. One runs after `every` allocations."""
 
     def parse(phase: str, info: object) -> None:
         ast.parse("1")

@@ -1,4 +1,4 @@
-"""The counter: whatever somebody brings leads to them, and to what can be done for them now."""
+"""Assisted service: looking up a resident and listing what staff can do for them."""
 
 from __future__ import annotations
 

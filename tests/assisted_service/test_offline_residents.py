@@ -1,4 +1,4 @@
-"""A limit runs against somebody whom no letter reaches: the workers hear of it, and find them at the counter."""
+"""Workers are told about the deadlines of residents whom notifications cannot reach."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objecting for somebody at the counter: from the link of their page to what is kept."""
+"""Submitting an objection on a resident's behalf."""
 
 from __future__ import annotations
 

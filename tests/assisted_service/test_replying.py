@@ -1,4 +1,4 @@
-"""Who reported something at the counter says there whether it is solved."""
+"""A resident who reported a problem in person can confirm its solution in person."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The resident whom a worker names in a form by a telephone or an identity number."""
+"""Identifying a resident in a form by phone or identity number."""
 
 from __future__ import annotations
 

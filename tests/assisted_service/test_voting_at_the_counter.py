@@ -1,4 +1,4 @@
-"""While a round is open: each way the round allows, with the voter filled in; a letter's code opens its ballot."""
+"""Assisted voting: links to each permitted channel, and opening a ballot with a voting code."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The application at the stations of the year, with people signed in: once per module, for pages that are read."""
+"""Read-only servers at each stage of the year, with signed-in users, shared within a module."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A slip's square code in a real browser: scanned, the code is filled in and leaves the address."""
+"""Scanning an activation slip fills in the code and removes it from the URL."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tablet at a booth and the square code of a letter in a real browser: what only a browser does."""
+"""Booth tablets and the QR codes of voting letters in a browser."""
 
 from __future__ import annotations
 

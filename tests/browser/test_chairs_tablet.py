@@ -1,4 +1,4 @@
-"""The chair's tablet through a session of twenty-one: few taps, and what is needed now on one screen."""
+"""Chairing a session of 21 members on a tablet takes few taps and little scrolling."""
 
 from __future__ import annotations
 

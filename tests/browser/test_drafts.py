@@ -1,4 +1,4 @@
-"""What a tab keeps of half a form comes back for whom it was written, and for nobody else."""
+"""A saved form draft is restored only for its owner."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pages that answer a form, in a browser without scripts: pressed twice, back, loaded again, open in two tabs."""
+"""Double clicks, back, reload and second tabs after a submission, without JavaScript."""
 
 from __future__ import annotations
 

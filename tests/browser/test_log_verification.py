@@ -1,6 +1,6 @@
-"""The page that checks on the phone, in a real browser: what holds is green, each way of cheating is red where it shows.
+"""The verification page passes valid entries and fails each forgery at the right step.
 
-The network is tampered with, never our code: answers of the real server are changed on their way to the page.
+The tests alter the real server's responses in transit, never the application's code.
 """
 
 from __future__ import annotations

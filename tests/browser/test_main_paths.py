@@ -1,4 +1,4 @@
-"""The main paths clicked in a real browser: as residents and workers walk them, with scripts and without."""
+"""Residents' and workers' main paths in a browser, with and without JavaScript."""
 
 from __future__ import annotations
 

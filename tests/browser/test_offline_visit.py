@@ -1,7 +1,4 @@
-"""A supervisor at a site without a connection: a real Chromium at 390 px, the net cut and restored.
-
-Nothing is lost and nothing is there twice, whatever is closed, reopened or sent again meanwhile.
-"""
+"""A supervisor's offline visit in Chromium at 390 px: closing, reopening or resending loses and duplicates nothing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every page in a real browser, as the people it is made for see it: axe finds nothing, nothing is too wide."""
+"""Every page passes axe and fits the viewport for its intended users."""
 
 from __future__ import annotations
 

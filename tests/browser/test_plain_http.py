@@ -1,4 +1,4 @@
-"""A trial over plain http, as phones in the office's network see it: browsers keep back what they give to https only."""
+"""A trial over plain HTTP works without the browser features that require HTTPS."""
 
 from __future__ import annotations
 

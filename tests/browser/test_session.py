@@ -1,4 +1,4 @@
-"""A session of 21 members with a wall, two phones and a chair in a real browser: what only a browser does."""
+"""A live session of 21 members in a browser, with a projector, two phones and the chair."""
 
 from __future__ import annotations
 

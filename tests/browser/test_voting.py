@@ -1,4 +1,4 @@
-"""The ballot in a real browser: numbers with their buttons, the running total, the filter, by keyboard alone; closed meanwhile."""
+"""The ballot in a browser: number buttons, running total, filter, keyboard use and a round that closes meanwhile."""
 
 from __future__ import annotations
 

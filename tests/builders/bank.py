@@ -1,4 +1,4 @@
-"""The bank's side for tests: accounts confirmed, orders handed over, statements as online banking gives them."""
+"""Builders for bank accounts, payment orders and statements."""
 
 from __future__ import annotations
 
@@ -35,18 +35,18 @@ HEADINGS = "交易日期,借方金额,贷方金额,余额,对方户名,对方账
 
 
 def refused(code: str) -> pytest.RaisesExc[Refused]:
-    """What follows is refused with this code."""
+    """Assert that the block raises `Refused` with this code."""
     return pytest.raises(Refused, check=lambda error: error.refusal.code == code)
 
 
 def name(n: int) -> str:
-    """The firm of contractor `n`."""
+    """Return the company name of contractor `n`."""
     return f"青禾{n}号工程有限公司"
 
 
 @dataclass(frozen=True)
 class Entry:
-    """A line to be written into a statement."""
+    """A line of a bank statement."""
 
     on: date
     amount: Money
@@ -57,7 +57,7 @@ class Entry:
 
 
 def csv_of(entries: Sequence[Entry], opening: Money, title: str = f"账号：{OWN}") -> bytes:
-    """A statement as a bank writes it, newest first."""
+    """Return a statement in a bank's CSV format, newest line first."""
     balance, rows = opening, []
     for n, entry in enumerate(entries, 1):
         balance += entry.amount
@@ -81,14 +81,14 @@ class Bank(Works):
 
     @property
     def account(self) -> PayingAccount:
-        """The account it pays from."""
+        """The community's paying account."""
         account = queries.paying_account(self.place.id)
         assert account is not None
         return account
 
     @cached_state
     def with_account(self) -> Bank:
-        """The paying account is entered."""
+        """Register the paying account."""
         with begin_write() as now:
             details = AccountDetails(OWN, "工商银行深圳莲花支行", "102584000002")
             account_actions.open_account(self.as_("finance"), self.place, "莲花社区居委会", details, now)
@@ -96,14 +96,14 @@ class Bank(Works):
 
     @cached_state
     def entered(self, n: int = 1, number: str = "") -> PayeeAccount:
-        """A firm says where it is paid."""
+        """Enter a contractor's bank account."""
         with begin_write() as now:
             details = AccountDetails(number or NUMBERS[n], "建设银行深圳青禾支行")
             return account_actions.enter_account(self.as_(f"contractor{n}"), name(n), details, now)
 
     @cached_state
     def confirmed(self, n: int = 1, number: str = "") -> PayeeAccount:
-        """Entered, and confirmed by a call."""
+        """Enter a contractor's bank account and confirm it by phone."""
         account = self.entered(n, number)
         with begin_write() as now:
             finance = self.as_("finance")
@@ -113,14 +113,14 @@ class Bank(Works):
 
     @cached_state
     def ordered(self, *numbers: int) -> PaymentOrder:
-        """Payments of the project in one order."""
+        """Put the project's payments into one payment order."""
         with begin_write() as now:
             codes = [payment_code(self.code, number) for number in numbers]
             return order_actions.make_order(self.as_("finance"), self.place, codes, now)
 
     @cached_state
     def advanced(self, *yuan: int) -> Bank:
-        """Parts of the advance, each with an invoice of its own."""
+        """Pay the advance in parts, each with its own invoice."""
         for n, amount in enumerate(yuan, 1):
             number = self.requested("advance", amount, invoice=f"{self.code}-{n}")
             for login, action in (
@@ -135,14 +135,14 @@ class Bank(Works):
 
     @cached_state
     def paid_advance(self) -> Bank:
-        """A project at work, its advance of ¥4,000 released, both accounts known."""
+        """Start a project, release its advance of ¥4,000 and register both accounts."""
         self.to_execution().paid("advance", 4_000)
         self.with_account().confirmed()
         return self
 
     @cached_state
     def taken_back(self, number: int = 1) -> Bank:
-        """Two people say that a payment came back: it is reversed."""
+        """Have two people reverse a returned payment."""
         for login, action in (("finance", self._propose), ("officer", reversal_actions.confirm_reversal)):
             with begin_write() as now:
                 action(self.as_(login), self.project, project_queries.payment(self.project.id, number), now)
@@ -159,7 +159,7 @@ class Bank(Works):
                 review_actions.confirm_explanations(self.as_("officer"), self.place, pending, now)
 
     def imported(self, data: bytes) -> BankStatement:
-        """A statement is brought in."""
+        """Import a bank statement."""
         read = upload_parsing.read(data, self.today(), None, None)
         assert not read.faults
         ready = upload_parsing.prepare(self.account, data, read.statements)

@@ -1,4 +1,4 @@
-"""Every act between the ledger and the bank, as somebody would try it now; like `money_acts`."""
+"""Attempts at every bank action in the current state; see `money_actions`."""
 
 from __future__ import annotations
 
@@ -31,45 +31,45 @@ from micro_projects.kernel.refusal import require_found
 
 
 def get_paying_account(w: Works) -> PayingAccount:
-    """What the community pays from."""
+    """Return the community's paying account."""
     return require_found(queries.paying_account(w.founded.place().id), refusals.NO_PAYING_ACCOUNT)
 
 
 def enter_payee_account(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Where one's firm is paid."""
+    """Enter the bank account of the actor's company."""
     details = AccountDetails(NUMBERS[1], "建设银行深圳青禾支行")
     account_actions.enter_account(by, parties.get_represented_contractor(by).name, details, now)
 
 
 def enter_refund(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Where a contribution goes back to."""
+    """Enter the account to which a contribution is refunded."""
     pledge = pick([row.pledge for row in pledge_queries.of_project(w.project.id)], n)
     details = AccountDetails(NUMBERS[1], "建设银行深圳青禾支行", holder=pledge.name)
     account_actions.enter_refund_account(by, w.project.subject, pledge, details, now)
 
 
 def confirm_payee_account(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Finance called the firm back."""
+    """Confirm a contractor's account after calling them back."""
     contractor = queries.contractor_in_finance_area(credit(1), by)
     account = pick(list(queries.live_accounts(contractor=contractor.firm.id).values()), n)
     account_actions.confirm_account(by, contractor, account, NUMBERS[1], "0000-1", now)
 
 
 def open_account(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """What the community pays from; with a large `n` it changes banks."""
+    """Register the paying account; a large `n` changes banks."""
     number = OWN if n < 3 else str(int(OWN) + n)
     details = AccountDetails(number, "工商银行深圳莲花支行", "102584000002")
     account_actions.open_account(by, w.founded.place(), "莲花社区居委会", details, now)
 
 
 def order(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """A payment goes to the bank."""
+    """Create a payment order."""
     code = payment_code(w.code, payment(w, n).number)
     order_actions.make_order(by, w.founded.place(), [code], now)
 
 
 def on_order(do: Any, *more: str) -> Attempt:
-    """An act on an order."""
+    """Build an attempt at an action on a payment order."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         place = w.founded.place()
@@ -79,7 +79,7 @@ def on_order(do: Any, *more: str) -> Attempt:
 
 
 def not_paid(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """The bank refused a payment of the newest order."""
+    """Record that the bank rejected a payment of the newest order."""
     place = w.founded.place()
     newest_order = pick([payment_order for payment_order, _ in queries.orders(place.id)], 0)
     order_actions.not_paid(
@@ -88,7 +88,7 @@ def not_paid(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 
 def import_statement(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """A statement that says the newest payment left."""
+    """Import a statement that shows the newest payment."""
     line = Entry(w.today(), -payment(w, n).amount, text=payment_code(w.code, payment(w, n).number))
     data, account = csv_of([line], Money.yuan(90_000)), get_paying_account(w)
     ready = upload_parsing.prepare(account, data, upload_parsing.read(data, w.today(), None, None).statements)
@@ -96,7 +96,7 @@ def import_statement(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 
 def on_line(do: Any, *more: str, whose: bool = True) -> Attempt:
-    """An act on a line of the newest statement."""
+    """Build an attempt at an action on a line of the newest statement."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         place, account = w.founded.place(), get_paying_account(w)
@@ -136,5 +136,5 @@ ACTS: dict[str, tuple[Attempt, ...]] = {
     "bank.undo_match": (on_line(match_actions.undo_match, WHY, whose=False),),
     "bank.call_off_order": (on_order(order_actions.call_off, WHY),),
 }
-"""By the act's name."""
+"""The attempts, by permission name."""
 LOOKS = {"bank.look", "bank.voucher", "bank.read_lines"}

@@ -1,4 +1,4 @@
-"""Opinions and conditions of the ballot for tests, by the acts people take."""
+"""Builders for professional opinions and ballot conditions."""
 
 from __future__ import annotations
 
@@ -21,23 +21,23 @@ from micro_projects.proposals.conditions.rules import ASPECTS, CONDITIONS, Aspec
 from micro_projects.proposals.proposal.models import Proposal
 
 SAFE = [Aspect(key) for key in ASPECTS]
-"""Nothing may go wrong anywhere."""
+"""A risk assessment with no risk in any aspect."""
 
 
 def risky(likelihood: int, severity: int, aspect: str = "noise") -> list[Aspect]:
-    """One aspect of that likelihood and severity."""
+    """Return risk aspects of which one has this likelihood and severity."""
     details = ("二栋住户", "施工吵", "只在白天施工")
     return [Aspect(key, likelihood, severity, *details) if key == aspect else Aspect(key) for key in ASPECTS]
 
 
 def give_opinions(by: Actor, proposal: Proposal, price: Money, now: datetime) -> None:
-    """Feasible, at a price of one item."""
+    """Give a positive feasibility opinion and a single-item price."""
     opinion_actions.give_opinion(by, proposal, OpinionInput("feasibility"), now)
     opinion_actions.give_opinion(by, proposal, priced(price), now)
 
 
 def priced(price: Money) -> OpinionInput:
-    """A price of one item."""
+    """Give a price opinion with one item."""
     return OpinionInput("price", items=[Item("全部工作", "项", 1000, price)])
 
 
@@ -48,7 +48,7 @@ def give_legality_opinion(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def document(by: Actor, proposal: Proposal, now: datetime) -> int:
-    """A signed document that is kept, not public."""
+    """Store a signed document that is not public."""
     token = storage.new_token()
     storage.write(token, {"document": b"pdf"})
     row = File(
@@ -72,7 +72,7 @@ def document(by: Actor, proposal: Proposal, now: datetime) -> int:
 
 
 def consent(by: Actor, proposal: Proposal, now: datetime) -> Promise:
-    """The owners' written consent."""
+    """Record the owners' written consent."""
     file = document(by, proposal, now)
     return Promise(
         "consent",
@@ -87,7 +87,7 @@ def consent(by: Actor, proposal: Proposal, now: datetime) -> Promise:
 
 
 def maintainer(by: Actor, proposal: Proposal, now: datetime) -> Promise:
-    """A maintainer's word."""
+    """Record a maintenance commitment."""
     return Promise(
         "maintainer",
         "manager",
@@ -102,7 +102,7 @@ def maintainer(by: Actor, proposal: Proposal, now: datetime) -> Promise:
 
 
 def meet(by: Actor, proposal: Proposal, now: datetime, kinds: Iterable[str] = tuple(CONDITIONS)) -> None:
-    """The conditions of P10, all or some."""
+    """Meet all or some of the ballot conditions (P10)."""
     for kind in kinds:
         if kind == "risk":
             risk_actions.assess_risk(by, proposal, "街道平安办", SAFE, now)

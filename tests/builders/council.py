@@ -1,4 +1,4 @@
-"""Sessions for tests: a council, called and checked in, by the acts people take."""
+"""Builders for council sessions, using real actions."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 @dataclass
 class FakeAgendaSource:
-    """A package that has one thing waiting for a motion of a purpose, and remembers what was decided about it."""
+    """A stand-in package with one subject awaiting a motion. It records the council's decision."""
 
     subject: Subject
     text: str = "同意提案一交付居民表决。"
@@ -47,7 +47,7 @@ class FakeAgendaSource:
     amount: Money | None = None
 
     def agenda_due(self, place_id: int, now: datetime) -> list[AgendaDue]:
-        """It waits, until it is told not to."""
+        """List the subject while it is waiting."""
         if not self.due:
             return []
         return [
@@ -55,11 +55,11 @@ class FakeAgendaSource:
         ]
 
     def motion_decided(self, subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-        """Remember the choice."""
+        """Record the decision."""
         self.decided.append(choice)
 
     def answer(self, purpose: str, monkeypatch: Any, *, alone: bool = True) -> FakeAgendaSource:
-        """Answer for a purpose; `alone`: and nothing else waits but what the council has of its own."""
+        """Implement the hooks for a purpose. With `alone`, other packages add no agenda items."""
         due, decided = cycle_hookspecs.list_due_motions, cycle_hookspecs.apply_motion_decision
         for hook in (due, cycle_hookspecs.list_due_motions_for_subject, decided) if alone else ():
             own = {
@@ -84,7 +84,7 @@ class FakeAgendaSource:
 
 @dataclass
 class Council:
-    """The demo community's council of 21, and the session it is at."""
+    """The demo community's council of 21 and its current session."""
 
     app: Flask
     clock: ManualClock
@@ -94,26 +94,26 @@ class Council:
 
     @property
     def now(self) -> datetime:
-        """The clock."""
+        """The current time."""
         return self.clock.now()
 
     @property
     def session(self) -> CouncilSession:
-        """The session, as it is now."""
+        """The current session."""
         return queries.session(self.code)
 
     @property
     def hall(self) -> hall.SessionState:
-        """Everything about it."""
+        """The session's full state."""
         return state.load_session_state(self.session)
 
     @property
     def moderator(self) -> Actor:
-        """Who chairs."""
+        """The moderator who chairs the session."""
         return self.as_("moderator")
 
     def as_(self, login: str) -> Actor:
-        """Somebody, with the roles of now."""
+        """Return the actor for a login, with their current roles."""
         cache_key = (login, self.now)
         if cache_key not in self._known:
             self._known[cache_key] = self.founded.actor(login, self.now)
@@ -125,7 +125,7 @@ class Council:
 
     @cached_state
     def convene(self, *topics: str, days: int = 4, **more: Any) -> CouncilSession:
-        """Call a session."""
+        """Convene a session."""
         by = self.as_("officer") if more.get("third") else self.moderator
         with begin_write() as now:
             session = convening_actions.convene(
@@ -136,7 +136,7 @@ class Council:
 
     @cached_state
     def begin(self) -> None:
-        """It is time: check-in begins."""
+        """Start check-in at the scheduled time."""
         self.clock.move_to(self.session.starts_at)
         with begin_write() as now:
             actions.begin(self.moderator, self.session, now)
@@ -156,18 +156,18 @@ class Council:
 
     @cached_state
     def open(self, present: int = 16) -> None:
-        """Called, checked in, opened."""
+        """Convene a session, check members in and open it."""
         self.begin()
         self.come(*range(1, present + 1))
         with begin_write() as now:
             actions.open_session(self.moderator, self.session, now)
 
     def item(self, number: int = 1) -> AgendaItem:
-        """An item."""
+        """Return an agenda item."""
         return queries.item(self.session.id, number)
 
     def motion(self, number: int = 1) -> Motion:
-        """A motion."""
+        """Return a motion."""
         return queries.motion(self.session.id, number)
 
     @cached_state
@@ -177,12 +177,12 @@ class Council:
             motion_actions.open_item(self.moderator, self.session, self.item(number), now)
 
     def put_off(self, number: int = 1) -> None:
-        """The chair leaves an item for the next session."""
+        """The chair postpones an item to the next session."""
         with begin_write() as now:
             actions.put_off(self.moderator, self.session, self.item(number), now)
 
     def move(self, kind: str, text: str = "", by: int = 1, item: int = 1) -> Motion:
-        """A member moves."""
+        """A member proposes a motion."""
         with begin_write() as now:
             return motion_actions.move_motion(self.member(by), self.session, self.item(item), kind, text, now)
 
@@ -192,7 +192,7 @@ class Council:
             motion_actions.second(self.member(by), self.session, self.motion(motion), now)
 
     def call(self, motion: int = 1, form: str = "open") -> str:
-        """The chair calls the vote, in a form."""
+        """The chair calls a vote of the given form."""
         with begin_write() as now:
             return vote_actions.call_vote(self.moderator, self.session, self.motion(motion), now, form)
 
@@ -202,7 +202,7 @@ class Council:
             vote_actions.call_off(self.moderator, self.session, self.motion(motion), now)
 
     def pass_over(self, n: int, motion: int = 1) -> None:
-        """Whoever is called does not answer."""
+        """Skip a member who does not answer the roll call."""
         with begin_write() as now:
             vote_actions.pass_over(self.moderator, self.session, self.motion(motion), self.member(n).id, now)
 
@@ -212,12 +212,12 @@ class Council:
             return motion_actions.divide(self.moderator, self.session, self.motion(motion), parts, now)
 
     def withdraw(self, motion: int, by: int = 1) -> None:
-        """The mover takes it back."""
+        """The mover withdraws the motion."""
         with begin_write() as now:
             motion_actions.withdraw(self.member(by), self.session, self.motion(motion), now)
 
     def challenge(self, n: int, item: int = 1, by: int = 21) -> None:
-        """A member says in writing that another has an interest."""
+        """A member alleges in writing that another has a conflict of interest."""
         with begin_write() as now:
             recusal_actions.challenge(
                 self.member(by), self.session, self.item(item), self.member(n).id, "同一家公司", now
@@ -231,14 +231,14 @@ class Council:
                     vote_actions.vote(self.member(n), self.session, self.motion(motion), choice, now)
 
     def recuse(self, n: int, item: int = 1, reason: str = "亲属住在三号楼") -> None:
-        """A member stands aside."""
+        """Recuse a member."""
         with begin_write() as now:
             recusal_actions.recuse(
                 self.member(n), self.session, self.item(item), self.member(n).id, reason, now
             )
 
     def declare(self, motion: int = 1) -> str:
-        """The chair declares, once those who have not voted were waited for."""
+        """The chair declares the result after the waiting time for missing votes."""
         try:
             with begin_write() as now:
                 return vote_actions.declare(self.moderator, self.session, self.motion(motion), now)
@@ -250,12 +250,12 @@ class Council:
             return vote_actions.declare(self.moderator, self.session, self.motion(motion), now)
 
     def close(self) -> bool:
-        """The chair closes."""
+        """The chair closes the session."""
         with begin_write() as now:
             return actions.close(self.moderator, self.session, now)
 
     def draw(self, number: str = "352164") -> None:
-        """The signers are drawn: dice thrown, entered by two."""
+        """Draw the signers of the minutes, with two people entering the dice roll."""
         with begin_write() as now:
             minutes_actions.announce_signer_draw(self.moderator, self.session, "", None, now)
         self.clock.forward(timedelta(minutes=6))
@@ -264,7 +264,7 @@ class Council:
                 minutes_actions.enter_number(self.as_(login), self.session, number, now)
 
     def sign(self) -> None:
-        """Everybody who must signs."""
+        """Have every required signer sign the minutes."""
         for line in queries.sign_lines(self.session.id):
             if self.session.state == "minutes_drafted":
                 with begin_write() as now:
@@ -279,13 +279,13 @@ class Council:
         return found
 
     def pass_days(self, days: int) -> None:
-        """Let time go by, the clock doing its work each day."""
+        """Advance the clock, running the scheduler each day."""
         for _ in range(days):
             self.clock.forward(timedelta(days=1))
             self.tick()
 
     def tick(self) -> None:
-        """The clock does what is due; what the test has read is forgotten."""
+        """Run due jobs and expire the rows that the test has loaded."""
         tick(self.app)
         sign_due(self.app)
         db.session.rollback()

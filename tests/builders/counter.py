@@ -1,4 +1,4 @@
-"""What happens at a community's counter and on the administrator's page, through the pages."""
+"""Builders that use the assisted service and administration pages."""
 
 from __future__ import annotations
 
@@ -17,24 +17,24 @@ NEW_PHONE = "13900139000"
 
 
 def refresh_session() -> None:
-    """What the pages wrote is read from now on."""
+    """Make changes from HTTP requests visible to the test's session."""
     db.session.rollback()
     db.session.expire_all()
 
 
 def override_settings(visits: Visits, **settings: Any) -> None:
-    """Other settings from now on."""
+    """Override settings for the rest of the test."""
     visits.app.extensions["settings"] = replace(visits.app.extensions["settings"], **settings)
 
 
 def person_of(login: str) -> int:
-    """Whose account it is."""
+    """Return the person who owns an account."""
     refresh_session()
     return people_queries.account(login).person_id
 
 
 def add_resident(visits: Visits, worker: str = "worker1", place: str = "FT-LH", **other: str) -> int:
-    """A resident is put on a roll; who she is."""
+    """Add a resident to a roll and return them."""
     typed = {"national_id": NUMBER, "name": NAME, "household": "3-101", "phone": PHONE, "grid": ""}
     visits.sends(worker, f"/c/{place}/roll/new", **typed | other)
     refresh_session()
@@ -58,7 +58,7 @@ def open_account(visits: Visits, person: int, login: str, password: str) -> None
 
 
 def remove_resident(visits: Visits, person: int) -> None:
-    """Somebody leaves the roll of Lianhua."""
+    """Remove a resident from Lianhua's roll."""
     refresh_session()
     visits.sends("worker1", f"/c/FT-LH/roll/{people_queries.entry_of(person).code}/remove", reason="搬走")
     refresh_session()
@@ -67,7 +67,7 @@ def remove_resident(visits: Visits, person: int) -> None:
 def grant_role(
     visits: Visits, who: str, role: str, place: str = "FT-LH", from_on: str = "", **other: str
 ) -> None:
-    """A role, from today unless a day is said; `who` is an account or an identity number."""
+    """Grant a role, from today by default. `who` is a login or an identity number."""
     typed = {"login": who, "role": role, "from_on": from_on or visits.clock.now().date().isoformat(), **other}
     visits.sends(
         "admin", f"/people/{place}/give", **{f"giving-{name}": value for name, value in typed.items()}

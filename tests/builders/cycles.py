@@ -1,4 +1,4 @@
-"""Cycles for tests, made by the acts a community takes."""
+"""Builders for cycles, using real actions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def dates(start: datetime) -> dict[str, tuple[datetime, datetime | None]]:
 
 
 def opened(founded: Founded, now: datetime, pack: Ruleset | None = None, year: int = 2026) -> Cycle:
-    """A cycle planned, moved and opened `now`; its rule pack is on notice. Needs an app context."""
+    """Plan, carry and open a cycle at `now`, leaving its rules on notice. Needs an app context."""
     moderator = founded.actor("moderator", now)
     with begin_write() as at:
         cycle = actions.plan(moderator, founded.place(), year, pack or Ruleset(), dates(at), at)

@@ -1,4 +1,4 @@
-"""A community's works, many at once: honest ones, and twelve frauds that every rule lets through."""
+"""Builders for honest projects and for twelve frauds that break no enforced rule."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from support.state_cache import cached_state
 
 @dataclass(frozen=True)
 class Job:
-    """A work and what firms (by their number) ask for it, in yuan."""
+    """A project and its quotations in yuan, by contractor number."""
 
     title: str
     quotes: dict[int, int]
@@ -55,7 +55,7 @@ HONEST = (
     Job("楼道感应灯", {1: 17_200}),
     Job("楼道消防门闭门器", {3: 14_900}),
 )
-"""A year of one community with four firms: works up to ¥50,000 are bought without comparing, all in one season."""
+"""One year with four contractors. Projects up to ¥50,000 are awarded directly, all in one season."""
 SPLIT = tuple(
     Job(f"西门围栏维修{part}", {2: yuan})
     for part, yuan in (("南段", 19_000), ("北段", 18_500), ("转角", 17_000))
@@ -79,19 +79,19 @@ CREEPING = Job("污水井盖更换", {1: 19_500})
 
 @dataclass
 class FraudScenario(Bank):
-    """A community with firms, works and whatever is done in them."""
+    """A community with several contractors and projects."""
 
     codes: dict[str, str] = field(default_factory=dict)
     """By title."""
 
     def at(self, title: str) -> FraudScenario:
-        """Go on with one of the works."""
+        """Select the project that later steps act on."""
         self.code = self.codes[title]
         return self
 
     @cached_state
     def tendered(self, jobs: Sequence[Job]) -> None:
-        """Approved, invited, quoted, opened, awarded to the lowest; all on the same days."""
+        """Take projects from approval to an award to the lowest bidder, all on the same days."""
         for n, job in enumerate(jobs):
             cost = Money.yuan(max(job.quotes.values()) * 103 // 100)
             self.born(cost, job.kind, f"resident{n % 40 + 1:02d}", job.title)
@@ -118,7 +118,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def signed(self, jobs: Sequence[Job]) -> None:
-        """Under contract for what was quoted, at work."""
+        """Sign contracts at the quoted prices and start work."""
         for job in jobs:
             self.at(job.title)
             yuan = min(job.quotes.values())
@@ -133,7 +133,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def advances(self, jobs: Sequence[Job], pause: timedelta) -> None:
-        """Their advances, asked for, checked and released with a pause between the three."""
+        """Request, verify and release the advances, with a pause between the steps."""
         for job in jobs:
             self.at(job.title)
             contract = project_queries.contract(self.project.id)
@@ -157,7 +157,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def varied(self, title: str, yuan: int) -> None:
-        """The work's only part becomes dearer, which an officer alone may agree to."""
+        """Raise the price of the only milestone by an amount that an officer may approve alone."""
         self.at(title)
         with begin_write() as now:
             part = project_queries.milestone(self.project.id, 1)
@@ -166,11 +166,11 @@ class FraudScenario(Bank):
         with begin_write() as now:
             variation_actions.confirm_variation(self.as_("officer"), self.project, now)
 
-    # -- what no rule refuses --------------------------------------------------------------------
+    # Frauds that break no enforced rule
 
     @cached_state
     def two_for_one(self) -> None:
-        """A work over the cap comes in as two proposals."""
+        """Split a project above the cap into two proposals."""
         for n, part in enumerate(("东段", "西段"), 5):
             self.submitted(
                 replace(TEXT, title=f"环路沥青翻新{part}", kind="works", estimate=Money.yuan(394_000 + n)),
@@ -179,7 +179,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def seconded_at_the_end(self) -> None:
-        """Whoever organised it sends everybody in the window's last hour."""
+        """Have all supporters second a proposal in the last hour."""
         ends = cycle_queries.phases(self.cycle_id)["proposing"].ends_at
         assert ends is not None
         self.clock.forward(ends - self.now - timedelta(minutes=50))
@@ -188,7 +188,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def accounts_taken(self) -> None:
-        """With slips that were never handed out somebody opens ten residents' accounts from one computer."""
+        """Activate ten residents' accounts from one computer, using undelivered slips."""
         for n in range(10):
             newcomer = Newcomer("何某", f"NEW000010{n}", f"1380000010{n}")
             with begin_write() as now:
@@ -208,7 +208,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def statement(self, jobs: Sequence[Job]) -> None:
-        """The bank's lines: the advances; one nobody knows; one that names a payment, and "concerns no project"."""
+        """Import the advances, an unknown line, and a line that names a payment but is explained as unrelated."""
         known = list(self._entries(jobs))
         code = self.at(jobs[-1].title).code
         none = Entry(self.today(), Money.yuan(-3_000), "某咨询服务部", "755900000000099999", "服务费")
@@ -222,7 +222,7 @@ class FraudScenario(Bank):
 
     @cached_state
     def year(self) -> FraudScenario:
-        """All of it, among honest works."""
+        """Commit all the frauds among honest projects."""
         paid, unread = (*HONEST[:3], HONEST[5]), [UNREAD]
         with boards.auto_posting():
             self.begin()

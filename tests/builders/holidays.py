@@ -1,4 +1,4 @@
-"""Days that turn out to be off, or worked, after periods were counted."""
+"""Builders that change the holiday calendar after deadlines were computed."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.web.transactions import begin_write
 
 
 def enter(working: Mapping[date, bool]) -> None:
-    """A new edition of the calendar, in which these days are other."""
+    """Publish a calendar edition that changes these days."""
     with begin_write() as now:
         days = {**queries.calendar().days, **working}
         lines = [actions.DayLine(on, worked, "", "a notice", False) for on, worked in days.items()]
@@ -20,5 +20,5 @@ def enter(working: Mapping[date, bool]) -> None:
 
 
 def last_day_off(ends: datetime) -> None:
-    """The last day before `ends` is a holiday."""
+    """Make the last day before `ends` a holiday."""
     enter({ends.astimezone(ZONE).date() - timedelta(days=1): False})

@@ -1,4 +1,4 @@
-"""Works as honest people carry them out, drawn: to count whom the red flags accuse all the same."""
+"""Random honest projects, for counting the red flags' false alarms."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ WORKS = {
     "围墙彩绘": ("works", 12_000),
     "{n}号楼加装照明": ("works", 12_000),
 }
-"""Title, with the number of some building, to kind and usual price in yuan."""
+"""Kind and usual price in yuan, by title pattern with a building number."""
 COMPARED_FROM = 50_000
 
 
 def generate_projects(draw: Random, firms: int, dearest: int = 135) -> tuple[list[Project], list[Bid]]:
-    """Three years of ten works each, all signed in one month; firms ask up to `dearest` percent of what it costs."""
+    """Generate three years of ten projects, signed in one month and quoted at up to `dearest` percent of cost."""
     projects: list[Project] = []
     bids: list[Bid] = []
     for year in (2024, 2025, 2026):

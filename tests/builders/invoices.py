@@ -1,4 +1,4 @@
-"""Electronic invoices as the tax service hands them out: XML, OFD, and a ZIP with both."""
+"""Electronic invoices in the tax service's formats: XML, OFD, and a ZIP of both."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def xml(
     on: date = ISSUED,
     buyer: str = "莲花社区居委会",
 ) -> bytes:
-    """In the format of 2023, with a line whose sum is not the invoice's."""
+    """Return an invoice in the 2023 format, with a line amount that differs from its total."""
     return f"""<?xml version="1.0" encoding="UTF-8"?>
 <EInvoice><Header><EIid>{NUMBER}</EIid><Version>0.32</Version></Header><EInvoiceData>
 <SellerInformation><SellerIdNum>{seller}</SellerIdNum><SellerName>{name}</SellerName></SellerInformation>
@@ -31,7 +31,7 @@ def xml(
 
 
 def xbrl(seller: str = "", total: str = "4000.00") -> bytes:
-    """In the XBRL form, which an OFD carries as an attachment."""
+    """Return an invoice as XBRL, the form attached to an OFD file."""
     code = "TaxpayerIdentificationNumberUnifiedSocialCreditCode"
     facts = {
         "NumberOfInvoice": NUMBER,
@@ -50,7 +50,7 @@ def xbrl(seller: str = "", total: str = "4000.00") -> bytes:
 
 
 def zip_files(parts: dict[str, bytes]) -> bytes:
-    """A ZIP of these."""
+    """Return a ZIP of these files."""
     buffer = io.BytesIO()
     with ZipFile(buffer, "w", ZIP_DEFLATED) as zipped:
         for name, body in parts.items():
@@ -59,7 +59,7 @@ def zip_files(parts: dict[str, bytes]) -> bytes:
 
 
 def ofd(seller: str = "", total: str = "4000.00", on: date = ISSUED) -> bytes:
-    """Its fields are texts of the page, named by tags; a sum has its sign in a text of its own."""
+    """Return an OFD invoice. Tags point to the page's text objects; the currency sign is a separate one."""
     texts = [NUMBER, f"{on:%Y年%m月%d日}", "青禾1号工程", "有限公司", seller, "¥", "116.50", "¥", total]
     page = "".join(
         f'<ofd:TextObject ID="{n}"><ofd:TextCode X="0" Y="3">{text}</ofd:TextCode></ofd:TextObject>'

@@ -1,7 +1,7 @@
-"""Every act that has to do with a project's money, as somebody would try it now: for whoever looks for a way round.
+"""Attempts at every action that affects a project's money, for tests that search for loopholes.
 
-`ACTS` names what `web.access.TABLE` names; each entry tries it on the project in hand, with what there is. `n` chooses
-among the things there are. What cannot be done is refused, as for everybody.
+`ACTS` uses the names in `web.access.TABLE`. Each entry acts on the current project, and `n` selects among the
+available records. An impossible attempt raises `Refused`.
 """
 
 from __future__ import annotations
@@ -57,12 +57,12 @@ YUAN = (3_000, 7_000, 1_000, 4_000)
 
 
 def propose_representative(works: Works, by: Actor, now: datetime, n: int) -> None:
-    """The other one of those who act together is to speak for the firm."""
+    """Propose the other colluder as the contractor's representative."""
     representative_actions.propose(by, queries.contractor(credit(1)), "council01", WHY, now)
 
 
 def on_representative_change(do: Callable[..., Any]) -> Attempt:
-    """What is decided about whoever was named."""
+    """Build an attempt at deciding on a proposed representative."""
 
     def attempt(works: Works, by: Actor, now: datetime, n: int) -> None:
         contractor = queries.contractor(credit(1))
@@ -77,23 +77,23 @@ def on_representative_change(do: Callable[..., Any]) -> Attempt:
 
 
 def pick(things: Sequence[T], n: int) -> T:
-    """One of what there is; refused when there is nothing."""
+    """Select one of the records; raise `Refused` if there are none."""
     return require_found(things[n % len(things)] if things else None, refusals.NO_SUCH_PART)
 
 
 def milestone(w: Works, n: int) -> Milestone:
-    """One of the newest contract's."""
+    """Select a milestone of the newest contract."""
     contract = require_found(queries.newest_contract(w.project.id), refusals.NO_SUCH_PART)
     return pick(queries.milestones(contract.id), n)
 
 
 def payment(w: Works, n: int) -> PaymentRequest:
-    """One of the project's, the newest first."""
+    """Select one of the project's payments, newest first."""
     return pick(queries.payments(w.project.id)[::-1], n)
 
 
 def request_payment(kind: str, *, invoiced: bool = True) -> Attempt:
-    """Request a payment, with an invoice never used; or with none, for what was invoiced before."""
+    """Request a payment with a new invoice, or without one if it was already invoiced."""
 
     def request(w: Works, by: Actor, now: datetime, n: int) -> None:
         contractor, project = parties.get_represented_contractor(by, w.project), w.project
@@ -117,12 +117,12 @@ def request_payment(kind: str, *, invoiced: bool = True) -> Attempt:
 
 
 def register(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """A firm of one's own, like no other."""
+    """Register a company with unique details for the actor."""
     contractor_actions.register_contractor(by, w.firm(5 + by.id % 5), now)
 
 
 def invite(again: bool) -> Attempt:
-    """Invite quotations as early as the rules let them be opened."""
+    """Invite quotations with the earliest permitted opening time."""
     action = procurement_actions.reinvite if again else procurement_actions.procure
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -133,19 +133,19 @@ def invite(again: bool) -> Attempt:
 
 
 def award(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """To one of those who quoted."""
+    """Award the project to one of the bidders."""
     invitation = require_found(queries.procurement(w.project.id), refusals.NO_SUCH_PART)
     contractor = pick(queries.quotations(invitation.id), n)[1]
     award_actions.award(by, w.project, contractor.id, WHY, now)
 
 
 def sign(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """The usual contract."""
+    """Sign the default contract."""
     contract_actions.contract(by, w.project, w.terms(), w.parts(), now)
 
 
 def vary(yuan: int) -> Attempt:
-    """Another price for a milestone."""
+    """Propose a new price for a milestone."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         args = (Money.yuan(yuan), 0, False, WHY)
@@ -155,12 +155,12 @@ def vary(yuan: int) -> Attempt:
 
 
 def acceptance_items(w: Works, *states: str) -> list[int]:
-    """Items of the acceptance's list, if there is one."""
+    """Return the acceptance's checklist items, if any."""
     return w.items(*states) if queries.acceptance(w.project.id) else []
 
 
 def pass_acceptance_items(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Everything on the acceptance's list is good."""
+    """Pass every item on the acceptance's checklist."""
     checklist_actions.tick(by, w.project, dict.fromkeys(acceptance_items(w, "waiting"), "passed"), now)
 
 
@@ -171,31 +171,31 @@ def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 
 def rectify_item(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """What was at fault is mended."""
+    """Rectify a failed checklist item."""
     checklist_actions.report_rectified(by, w.project, pick(acceptance_items(w, "failed"), n), WHY, 0, now)
 
 
 def order_repair(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """By any firm but the contractor."""
+    """Order a repair from a company other than the contractor."""
     defect = pick(warranty_queries.defects(w.project, 0), n).defect.id
     contractor = pick(warranty_queries.eligible_repairers(w.project.id), n)
     warranty_actions.order_repair(by, w.project, defect, contractor, Money.yuan(50), WHY, now)
 
 
 def agree_contribution(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Somebody pays towards the project."""
+    """Record a contribution agreement."""
     terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(2_000), "", "协议 1 号")
     pledge_actions.agree(by, w.project.subject, terms, now)
 
 
 def record_contribution(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Some of it."""
+    """Record receipt of part of a contribution."""
     pledge = pick(pledge_queries.of_project(w.project.id), n).pledge
     pledge_actions.contribute(by, w.project.subject, pledge.number, Money.yuan(500 + n), "到账", now)
 
 
 def freeze(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """The project's money, by a court's order."""
+    """Freeze the project's money under a court order."""
     number = freeze_queries.next_number(w.cycle_id)
     freeze_actions.ask(by, w.cycle, w.project.subject, "court", f"裁定 {number} 号", now)
 
@@ -211,7 +211,7 @@ def on_freeze(do: Callable[..., None], *more: str) -> Attempt:
 
 
 def record_top_up(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """A further grant."""
+    """Record a further grant."""
     count = db.session.query(TopUp).count()
     top_up_actions.record(by, w.cycle, Money.yuan(1_000), f"拨款 {count} 号", WHY, now)
 
@@ -222,7 +222,7 @@ def on_top_up(do: Callable[..., None]) -> Attempt:
 
 
 def on_recorded_income(do: Callable[..., None], *more: str) -> Attempt:
-    """An act on something that was recorded as having come in, the newest first."""
+    """Build an attempt at an action on recorded income, newest first."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         do(
@@ -237,22 +237,22 @@ def on_recorded_income(do: Callable[..., None], *more: str) -> Attempt:
 
 
 def on_project(do: Callable[..., Any], *more: Any) -> Attempt:
-    """An act that needs only the project."""
+    """Build an attempt at an action that needs only the project."""
     return lambda w, by, now, n: do(by, w.project, *more, now)
 
 
 def on_milestone(do: Callable[..., Any], *more: Any) -> Attempt:
-    """An act on one milestone."""
+    """Build an attempt at an action on a milestone."""
     return lambda w, by, now, n: do(by, w.project, milestone(w, n), *more, now)
 
 
 def on_payment(do: Callable[..., Any], *more: Any) -> Attempt:
-    """An act on one payment."""
+    """Build an attempt at an action on a payment."""
     return lambda w, by, now, n: do(by, w.project, payment(w, n), *more, now)
 
 
 def suspend(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """For some days."""
+    """Pause the work for nine days."""
     pause_actions.suspend(by, w.project, WHY, w.today() + timedelta(days=9), now)
 
 
@@ -347,13 +347,13 @@ ACTS: dict[str, tuple[Attempt, ...]] = {
         on_recorded_income(income_reversal_actions.decline, WHY),
     ),
 }
-"""By the act's name, in the order in which a project lives; what only spoils a payment comes last."""
+"""The attempts by permission name, in lifecycle order. Those that only obstruct a payment come last."""
 SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]
-"""Acts that take something back or stop it."""
+"""Actions that reverse or stop something."""
 WORDS = {
     "project.say_impression",
     "project.answer_impression",
     "project.read_speaker",
     "project.announce_date",
 }
-"""Acts that only say or show something; no payment asks for it."""
+"""Informational actions, on which no payment depends."""

@@ -1,4 +1,4 @@
-"""A partner and a need, and two cases in confidence, for the tests that walk every page."""
+"""A partner, a need and two confidential cases, for tests that visit every page."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from micro_projects.web.transactions import begin_write
 
 PARTY, OTHER, MEDIATOR, COUNSEL = "resident41", "resident45", "moderator2", "worker3"
 SECRETS = ("楼上半夜拖椅子", "孩子小爱跑", "房东不退押金")
-"""What was said in confidence."""
+"""The confidential texts."""
 
 
 def create_partner_and_need() -> None:
-    """A partner in force, and a need that it takes care of."""
+    """Create an active partner and a need that it has taken on."""
     district = again()
     at = now()
     today = at.astimezone(ZONE).date()
@@ -53,7 +53,7 @@ def create_partner_and_need() -> None:
 
 
 def create_confidential_cases() -> None:
-    """A mediation that goes on, and a question to the legal counsel."""
+    """Create an ongoing mediation and a question to the legal counsel."""
     district = again()
     with begin_write() as when:
         for login, role in ((MEDIATOR, "mediator"), (COUNSEL, "counsel")):

@@ -1,4 +1,4 @@
-"""Objections as people make and answer them: on the pages."""
+"""Builders that submit and answer objections over HTTP."""
 
 from __future__ import annotations
 
@@ -17,27 +17,27 @@ OFFICERS = ("officer", "officer2", "district")
 
 
 class Objecting(Visits):
-    """Visits over weeks: everybody signs in anew on another day."""
+    """Visits that span weeks, so users sign in again on each new day."""
 
     def __init__(self, story: Any) -> None:
         super().__init__(story.app, story.clock)
         self.founded, self.at = story.founded, story.clock.now()
 
     def browser(self, who: str) -> Client:
-        """Somebody's own."""
+        """Return a user's own client."""
         if self.at != self.clock.now():
             self.at, self._browsers = self.clock.now(), {}
         return super().browser(who)
 
     def sends(self, who: str, path: str, status: int = 303, **typed: Any) -> str:
-        """What the test has read before is read again."""
+        """Submit a form and refresh the rows that the test has loaded."""
         answer = super().sends(who, path, status, **typed)
         db.session.rollback()
         db.session.expire_all()
         return answer
 
     def objects(self, who: str, notice: Notice, about: str) -> str:
-        """The address of a new objection."""
+        """Submit an objection and return its URL."""
         return self.sends(who, f"/notices/{notice.code}/object", about=about, text="我不同意。")
 
     def letter(self, notice: Notice, about: str, status: int = 303) -> str:
@@ -48,17 +48,17 @@ class Objecting(Visits):
         return self.sends("worker2", at, status, **fields, channel="letter", box_on=day.isoformat())
 
     def handler(self, at: str) -> str:
-        """Who has it."""
+        """Return the objection's handler."""
         objection = queries.find(at.rpartition("/")[2]).objection
         return next(n for n in OFFICERS if self.founded.actor(n, self.clock.now()).id == objection.handler_id)
 
     def takes_up(self, at: str) -> str:
-        """Its handler acknowledges it."""
+        """Have the handler acknowledge the objection."""
         self.sends(self.handler(at), f"{at}/acknowledge")
         return at
 
     def decides(self, at: str, outcome: str = "substance") -> None:
-        """Its handler answers."""
+        """Have the handler decide the objection."""
         self.sends(self.handler(at), f"{at}/decide", outcome=outcome, answer="经查属实。")
 
 

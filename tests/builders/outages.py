@@ -1,4 +1,4 @@
-"""The program is down."""
+"""Builders for outages."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.web.transactions import begin_write
 
 
 def simulate_outage(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
-    """From now until then; `served`: whether the pages are back with the clock."""
+    """Simulate an outage starting now. `served` says whether pages are back when the scheduler resumes."""
     with begin_write() as now:
         db.session.execute(update(Heartbeat).values(seen_at=now))
     record_heartbeat(served=True)
@@ -24,6 +24,6 @@ def simulate_outage(clock: ManualClock, until: datetime, *, served: bool = True)
 
 
 def record_heartbeat(*, served: bool) -> None:
-    """The clockwork asks for a page."""
+    """Record one of the scheduler's uptime checks."""
     with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, served, now)

@@ -1,4 +1,4 @@
-"""Supervision for tests: residents put themselves forward, the lot is prepared and drawn, by the acts people take."""
+"""Builders for supervision: residents volunteer, and supervisors are drawn, using real actions."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
 
 VOLUNTEERS = ("resident11", "resident13", "resident15", "resident17", "resident19")
-"""Each of another household."""
+"""Each is from a different household."""
 
 
 @dataclass
@@ -29,7 +29,7 @@ class SupervisionScenario(Works):
 
     @cached_state
     def pass_days(self, days: float) -> None:
-        """Let time go by in one step: the clock catches up on all that came due."""
+        """Advance the clock in one step, then run all due jobs."""
         db.session.rollback()
         self.clock.forward(timedelta(days=days))
         tick(self.app)
@@ -39,7 +39,7 @@ class SupervisionScenario(Works):
 
     @cached_state
     def called(self, who: tuple[str, ...] = VOLUNTEERS) -> SupervisionScenario:
-        """Born and funded; `who` put themselves forward; the call is over."""
+        """Create a funded project, have `who` volunteer, and end the call for supervisors."""
         self.born()
         for login in who:
             with begin_write() as now:
@@ -49,7 +49,7 @@ class SupervisionScenario(Works):
 
     @cached_state
     def prepared(self) -> RandomDraw:
-        """The lot, waiting for its number."""
+        """Prepare the draw, which then awaits its random number."""
         with begin_write() as now:
             return seat_actions.prepare_lot(
                 self.as_("moderator"), self.project, "福彩3D第2026123期", now + timedelta(hours=1), now
@@ -57,13 +57,13 @@ class SupervisionScenario(Works):
 
     @cached_state
     def drawn(self, who: tuple[str, ...] = VOLUNTEERS) -> SupervisionScenario:
-        """Two people entered the number."""
+        """Complete the draw of supervisors."""
         self.called(who)
         return self.numbered(self.prepared())
 
     @cached_state
     def numbered(self, lot: RandomDraw) -> SupervisionScenario:
-        """A lot's number entered twice."""
+        """Have two people enter a draw's random number."""
         self.pass_days(0.1)
         for login in ("worker1", "affairs"):
             with begin_write() as now:
@@ -71,7 +71,7 @@ class SupervisionScenario(Works):
         return self
 
     def person(self, login: str) -> int:
-        """Somebody's id."""
+        """Return a user's person id."""
         return self.as_(login).id
 
     def seated(self) -> list[str]:
@@ -97,7 +97,7 @@ class SupervisionScenario(Works):
 
     @cached_state
     def found(self, severity: str = "defect", text: str = "座椅螺丝没有拧紧") -> Finding:
-        """A finding of the first supervisor."""
+        """Have the first supervisor raise a finding."""
         with begin_write() as now:
             return finding_actions.raise_finding(
                 self.as_(self.seated()[0]), self.project.subject, severity, text, now
@@ -105,7 +105,7 @@ class SupervisionScenario(Works):
 
     @cached_state
     def answered(self, finding: Finding, text: str = "已经拧紧并复检") -> Finding:
-        """Answered by a worker."""
+        """Have a worker answer a finding."""
         with begin_write() as now:
             finding_actions.answer(self.as_("worker1"), finding, text, now)
         return finding

@@ -1,4 +1,4 @@
-"""People who go by what pages offer: they follow a link by its words and send a page's own form."""
+"""Clients that use only what pages offer: they follow links by their text and submit the pages' forms."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from support.people import People
 
 
 class PageNavigator(People):
-    """One browser; every answer is the page that it ends on."""
+    """A client that follows redirects and returns the final page."""
 
     def open(self, path: str, status: int = 200) -> Page:
-        """A page."""
+        """Open a page."""
         return self._read(self.client.get(path), status)
 
     def follow(self, page: Page | str, *labels: str) -> Page:
-        """From a page along the links with these words."""
+        """Follow the links with these texts, starting from a page."""
         page = self.open(page) if isinstance(page, str) else page
         for label in labels:
             link = re.search(rf'<a [^>]*href="([^"]+)"[^>]*>(?:(?!</a>).)*?{re.escape(label)}', page.html)
@@ -45,14 +45,14 @@ class PageNavigator(People):
 
 
 class Person(PageNavigator):
-    """Somebody signed in, with a browser of their own, who presses the button they read."""
+    """A signed-in user with their own client, who presses buttons by label."""
 
     def __init__(self, app: Any, login: str) -> None:
         super().__init__(app.test_client())
         self.as_(login)
 
     def press(self, page: Page | str, label: str, status: int = 200, nth: int = 0, **typed: str) -> Page:
-        """Fill in the form of the `nth` button with these words and press it: the page one ends on."""
+        """Submit the form of the `nth` button with this label, and return the final page."""
         page = self.open(page) if isinstance(page, str) else page
         button = re.compile(rf'<button [^>]*?(?:name="(\w+)" value="([^"]*)")?>{re.escape(label)}</button>')
         parts = zip(page.forms, page.html.split("<form ")[1:], strict=True)
@@ -67,11 +67,11 @@ class Person(PageNavigator):
 
 
 def is_expanded(page: Page, summary: str) -> bool:
-    """Whether the part with this heading stands open."""
+    """Return whether the section with this heading is expanded."""
     return f"<details open><summary>{summary}</summary>" in page.html
 
 
 def published_facts(kind: str) -> list[str]:
-    """What the sentences of a kind of disclosure were filled with, oldest first."""
+    """Return the message arguments of each disclosure of a kind, oldest first."""
     query = select(LogEntry.sentence_facts).where(LogEntry.kind == kind).order_by(LogEntry.index)
     return list(db.session.scalars(query))

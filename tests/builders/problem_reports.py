@@ -1,4 +1,4 @@
-"""Troubles of a neighbourhood for tests: its lists published, a grid with its own worker, the acts people take."""
+"""Builders for problem reports, with published duty lists and a grid worker."""
 
 from __future__ import annotations
 
@@ -45,13 +45,13 @@ GRID = "FT-LH-G1"
 
 @dataclass
 class Neighbourhood(Works):
-    """A community in which small things are reported."""
+    """A community in which residents report problems."""
 
     matter_code: str = ""
 
     @cached_state
     def listed(self) -> Neighbourhood:
-        """The district's duties, the community's services; worker3 is the first grid's own."""
+        """Publish the duty and service lists, and assign worker3 to the first grid."""
         with begin_write() as now:
             duty_list_actions.publish(self.as_("officer"), place_queries.place("FT"), "duties", DUTIES, now)
         with begin_write() as now:
@@ -68,20 +68,20 @@ class Neighbourhood(Works):
     def trouble(
         self, text: str = "路灯不亮", who: str = "resident05", grid: str = GRID, **more: Any
     ) -> ServiceRequest:
-        """Somebody reports something in a grid; nobody signed in for an empty name."""
+        """Report a problem in a grid; an empty login reports anonymously."""
         with begin_write() as now:
             by = self.as_(who) if who else VISITOR
             spot = Spot(grid=grid)
             return actions.report(by, place_queries.place("FT-LH"), text, now, spot=spot, **more)
 
     def answer(self, matter: ServiceRequest, who: str, text: str = "已经修好") -> ServiceRequest:
-        """The office that holds it answers."""
+        """Have the responsible office answer."""
         with begin_write() as now:
             handler_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
     def says(self, matter: ServiceRequest, solved: bool, who: str = "resident05") -> ServiceRequest:
-        """A reporter's word."""
+        """Record the reporter's reply."""
         with begin_write() as now:
             if solved:
                 reply_actions.confirm(self.as_(who), matter, now)
@@ -90,14 +90,14 @@ class Neighbourhood(Works):
         return self.read(matter)
 
     def read(self, matter: ServiceRequest) -> ServiceRequest:
-        """A matter as it stands now."""
+        """Reload a service request."""
         code = matter.code
         db.session.rollback()
         db.session.expire_all()
         return queries.by_code(code)
 
     def draft(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
-        """A draft made of a matter that is too dear, when `matter_code` names one; then `words` complete it."""
+        """Create a draft; with `matter_code`, from a service request that is too costly. `words` complete it."""
         if not self.matter_code:
             return super().draft(words, who)
         with begin_write() as now:
@@ -115,7 +115,7 @@ SELECT (SELECT MAX(id) FROM subject) + i, s.kind, CAST(:prefix AS TEXT) || ((SEL
 
 
 def insert_request_copies(like: ServiceRequest, most: int) -> None:
-    """As many more of the same, dispatched: rows, without the acts that would have made them."""
+    """Insert dispatched copies of a request directly, bypassing the actions."""
     params = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
     with begin_write():
         first = db.session.scalars(db.text("SELECT MAX(id) + 1 FROM subject")).one()

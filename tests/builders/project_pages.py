@@ -1,4 +1,4 @@
-"""A project's pages, read and pressed by people who come on any day."""
+"""Helpers that read and submit a project's pages."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.transactions import begin_write
 
 @dataclass
 class ProjectPages:
-    """Each signs in anew, for days go by between two presses."""
+    """Users sign in for each request, because days can pass between two."""
 
     works: Works
 
@@ -30,19 +30,19 @@ class ProjectPages:
         return self._visits().opens(who, f"/projects/{self.works.code}{tail}")
 
     def read(self, who: str, tail: str = "") -> str:
-        """Its words."""
+        """Return a page's text."""
         return self.opens(who, tail).text
 
     def press(self, who: str, tail: str, status: int = 200, **typed: Any) -> str:
-        """Send a page's own form: the words of the page one ends on."""
+        """Submit a page's form and return the text of the final page."""
         return self._visits().presses(who, f"/projects/{self.works.code}{tail}", tail, status, **typed).text
 
     def letters(self, who: str) -> str:
-        """Somebody's inbox."""
+        """Return a user's inbox."""
         return self._visits().opens(who, "/letters").text
 
     def waits(self) -> list[str]:
-        """What the project waits for."""
+        """Return the project's open tasks."""
         return [wait.what for wait in queries.list_open_tasks(self.works.project.id)]
 
     def vary(self, yuan: int, number: int = 2, status: int = 200) -> str:
@@ -60,7 +60,7 @@ class ProjectPages:
             )
 
     def next_firm(self, login: str, yuan: int) -> None:
-        """After a replacement: the rest as one milestone, without an advance, begun."""
+        """Start a replacement contract for the remaining work, with one milestone and no advance."""
         works = self.works
         with begin_write() as now:
             rest = ("余下的工作", now + timedelta(days=1), now)

@@ -1,4 +1,4 @@
-"""Projects for tests: carried as far as somebody wants, by the acts people take."""
+"""Builders that take a project to any state, using real actions."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ SUPERVISOR = "resident30"
 
 
 def credit(n: int) -> str:
-    """The credit code of contractor<n>'s firm."""
+    """Return the credit code of contractor `n`."""
     first = f"91440300DEM00000{n}"
     return first + contractor_rules.check_sign(first)
 
@@ -81,16 +81,16 @@ class Works(Story):
 
     @property
     def project(self) -> Project:
-        """The project, as it stands."""
+        """The current project."""
         return queries.project(self.code)
 
     def today(self) -> date:
-        """The local day."""
+        """The local date."""
         return self.now.astimezone(ZONE).date()
 
     @cached_state
     def pass_days(self, days: float) -> None:
-        """Let time go by, then the clock do all that became due; what was read before is read again."""
+        """Advance the clock, run all due jobs and expire loaded rows."""
         db.session.rollback()
         self.clock.forward(timedelta(days=days))
         tick(self.app)
@@ -99,13 +99,13 @@ class Works(Story):
         db.session.expire_all()
 
     def oversee(self) -> None:
-        """From now on `SUPERVISOR` is drawn for every project that is born."""
+        """Make `SUPERVISOR` the supervisor of every new project."""
         self.overseen = True
 
     def seat(self, *logins: str) -> None:
-        """A lot among these alone, drawn a second later: all of them serve, nobody stands by, and no further lot is due.
+        """Seat exactly these people through a draw one second later, with no reserves and no further draw due.
 
-        The call, the tiers and the days between are `makers.oversight`'s story.
+        For the call for volunteers, tiers and waiting periods, use `builders.oversight`.
         """
         project, by = self.project, self.as_("moderator")
         people = [self.as_(login).id for login in logins]
@@ -139,7 +139,7 @@ class Works(Story):
         who: str = "resident01",
         title: str = TEXT.title,
     ) -> Works:
-        """Approved and funded; without the year before it."""
+        """Create an approved, funded project, skipping the earlier phases."""
         proposal = self.draft(replace(TEXT, title=title, estimate=cost, kind=kind), who)
         with begin_write() as now:
             # a project has its proposal's public code, which only a submitted one has
@@ -153,14 +153,14 @@ class Works(Story):
 
     @cached_state
     def registered(self, *numbers: int) -> Works:
-        """Firms of contractor1, contractor2 …"""
+        """Register the companies of contractor1, contractor2 and so on."""
         for n in numbers or (1, 2, 3):
             with begin_write() as now:
                 contractor_actions.register_contractor(self.as_(f"contractor{n}"), self.firm(n), now)
         return self
 
     def firm(self, n: int, **other: Any) -> contractor_rules.Registration:
-        """What the firm of contractor<n> says of itself; nothing of it is like another's."""
+        """Return registration details for contractor `n` that match no other company's."""
         details = contractor_rules.Registration(
             f"青禾{n}号工程有限公司", credit(n), f"青禾路 {n} 号", f"0000-{n}", f"周法人{n}"
         )
@@ -168,7 +168,7 @@ class Works(Story):
 
     @cached_state
     def procuring(self) -> Works:
-        """Quotations invited until tomorrow, or as soon as the rule pack lets several be opened."""
+        """Invite quotations until tomorrow, or the earliest opening time that the rules allow."""
         with begin_write() as now:
             first = procurement_actions.get_earliest_opening(self.project, now)
             procurement_actions.procure(
@@ -182,7 +182,7 @@ class Works(Story):
 
     @cached_state
     def quoted(self, **yuan: int) -> Works:
-        """Sealed quotations by login, opened together."""
+        """Submit sealed quotations, given by login, and open them."""
         for login, amount in (yuan or {"contractor1": 16_000}).items():
             with begin_write() as now:
                 procurement_actions.quote(
@@ -192,7 +192,7 @@ class Works(Story):
 
     @cached_state
     def opened(self) -> Works:
-        """Time goes by until the quotations are opened together."""
+        """Advance the clock until the quotations are opened."""
         invitation = queries.procurement(self.project.id)
         assert invitation is not None
         self.pass_days((invitation.opens_at - self.now) / timedelta(days=1))
@@ -202,7 +202,7 @@ class Works(Story):
 
     @cached_state
     def awarded(self, login: str = "contractor1") -> Works:
-        """Awarded, E1 over."""
+        """Award the project and let its E1 notice end."""
         contractor = queries.contractor_of(self.as_(login).id)
         assert contractor is not None
         with begin_write() as now:
@@ -211,7 +211,7 @@ class Works(Story):
         return self
 
     def terms(self, amount: int = 16_000, advance: int = 4_000) -> Terms:
-        """A contract of this month."""
+        """Return the terms of a contract for this month."""
         today = self.today()
         return Terms(
             "HT-2026-01",
@@ -233,7 +233,7 @@ class Works(Story):
 
     @cached_state
     def contracted(self, **terms: int) -> Works:
-        """Signed."""
+        """Sign the contract."""
         with begin_write() as now:
             contract_actions.contract(
                 self.as_("officer"), self.project, self.terms(**terms), self.parts(), now
@@ -242,19 +242,19 @@ class Works(Story):
 
     @cached_state
     def executing(self) -> Works:
-        """Begun."""
+        """Start the work."""
         with begin_write() as now:
             actions.start(self.as_("worker1"), self.project, now)
         return self
 
     @cached_state
     def to_execution(self, **terms: int) -> Works:
-        """From birth to the first day of work."""
+        """Create a project and take it to the first day of work."""
         return self.born().registered().procuring().quoted().awarded().contracted(**terms).executing()
 
     @cached_state
     def delivered(self, number: int) -> Works:
-        """One milestone shown."""
+        """Deliver a milestone."""
         with begin_write() as now:
             milestone = queries.milestone(self.project.id, number)
             milestone_actions.deliver(self.as_("contractor1"), self.project, milestone, "已完成", now)
@@ -262,7 +262,7 @@ class Works(Story):
 
     @cached_state
     def inspected(self, number: int) -> Works:
-        """One milestone looked at."""
+        """Inspect a milestone."""
         with begin_write() as now:
             milestone = queries.milestone(self.project.id, number)
             milestone_actions.inspect(self.as_(SUPERVISOR), self.project, milestone, True, "", now)
@@ -270,7 +270,7 @@ class Works(Story):
 
     @cached_state
     def verified(self, *numbers: int) -> Works:
-        """Milestones shown, looked at, confirmed."""
+        """Deliver, inspect and verify milestones."""
         for number in numbers:
             self.delivered(number).inspected(number)
             with begin_write() as now:
@@ -280,7 +280,7 @@ class Works(Story):
 
     @cached_state
     def requested(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> int:
-        """A payment request; its number."""
+        """Request a payment and return its number."""
         with begin_write() as now:
             milestone = queries.milestone(self.project.id, number) if number else None
             request = payment_actions.request_payment(
@@ -296,7 +296,7 @@ class Works(Story):
 
     @cached_state
     def paid(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> Works:
-        """Requested, verified, released by three people."""
+        """Have three people request, verify and release a payment."""
         which = self.requested(kind, yuan, number, invoice)
         with begin_write() as now:
             payment_actions.verify_payment(
@@ -310,7 +310,7 @@ class Works(Story):
 
     @cached_state
     def asked_to_accept(self) -> Works:
-        """The contractor says that all is done."""
+        """Have the contractor request acceptance."""
         with begin_write() as now:
             acceptance_actions.request_acceptance(self.as_("contractor1"), self.project, "全部完成", now)
         return self
@@ -323,7 +323,7 @@ class Works(Story):
 
     @cached_state
     def looked_at(self, *but: int) -> Works:
-        """Everything not looked at yet is good, but some."""
+        """Pass all unchecked items, with the given exceptions."""
         with begin_write() as now:
             ticks = dict.fromkeys((n for n in self.items("waiting") if n not in but), "passed")
             checklist_actions.tick(self.as_(SUPERVISOR), self.project, ticks, now)
@@ -331,7 +331,7 @@ class Works(Story):
 
     @cached_state
     def photo(self, login: str) -> int:
-        """A photo somebody put to the project."""
+        """Upload a photo to the project."""
         with begin_write() as now:
             prepared = prepare_photo(BytesIO(picture(size=(40, 30))))
             project = self.project
@@ -342,7 +342,7 @@ class Works(Story):
 
     @cached_state
     def failed(self, number: int, text: str = "松动", days: int | None = None) -> Works:
-        """A supervisor finds one item at fault."""
+        """Have a supervisor fail one checklist item."""
         fault = Fault(text, self.photo(SUPERVISOR), days)
         with begin_write() as now:
             checklist_actions.fail(self.as_(SUPERVISOR), self.project, number, fault, now)
@@ -350,7 +350,7 @@ class Works(Story):
 
     @cached_state
     def mended(self, number: int) -> Works:
-        """The contractor shows it mended."""
+        """Have the contractor submit a rectification."""
         photo = self.photo("contractor1")
         with begin_write() as now:
             checklist_actions.report_rectified(
@@ -360,7 +360,7 @@ class Works(Story):
 
     @cached_state
     def rectified(self) -> Works:
-        """Everything at fault is mended and looked at again."""
+        """Rectify and recheck every failed item."""
         for number in self.items("failed"):
             self.mended(number)
         for number in self.items("answered"):
@@ -370,7 +370,7 @@ class Works(Story):
 
     @cached_state
     def accepted(self) -> Works:
-        """Requested, co-signed, confirmed, handed over; from wherever the project stands."""
+        """Complete the remaining steps of acceptance: request, co-sign, confirm and hand over."""
         if self.project.state == "executing":
             self.asked_to_accept()
         if self.items("waiting"):
@@ -381,12 +381,12 @@ class Works(Story):
         return self
 
     def hand_over(self) -> HandOver:
-        """To the property manager, today."""
+        """Hand the project over to the property manager today."""
         return HandOver("莲花物业", "陈主任", self.today(), self.today())
 
     @cached_state
     def settled(self) -> Works:
-        """E3 over, the contractor agrees, the final account closed."""
+        """Let the E3 notice end, have the contractor agree, and close the final account."""
         self.pass_days(14)
         with begin_write() as now:
             settlement_reply_actions.agree(self.as_("contractor1"), self.project, now)
@@ -395,7 +395,7 @@ class Works(Story):
         return self
 
     def put_to_terminate(self, reason: str = "单位失联", fault: str = "nobody") -> None:
-        """Proposed, and the firm heard."""
+        """Propose termination and hear the contractor."""
         with begin_write() as now:
             termination_actions.propose_termination(self.as_("worker1"), self.project, reason, fault, now)
         if queries.contract(self.project.id) is not None:
@@ -406,7 +406,7 @@ class Works(Story):
 
     @cached_state
     def terminating(self, reason: str = "单位失联", fault: str = "nobody") -> Works:
-        """The same, carried by the council."""
+        """Propose termination and have the council carry it."""
         self.put_to_terminate(reason, fault)
         with begin_write() as now:
             cycle_hookspecs.apply_motion_decision(
@@ -416,7 +416,7 @@ class Works(Story):
 
     @cached_state
     def replaced(self, fault: str = "nobody") -> Works:
-        """Another firm is to take over: proposed, the firm heard, finance agrees."""
+        """Propose replacing the contractor, hear them, and have finance agree."""
         with begin_write() as now:
             replacement_actions.propose_replacement(
                 self.as_("officer"), self.project, "停工四十天", fault, now
@@ -431,13 +431,13 @@ class Works(Story):
 
     @cached_state
     def to_the_end(self) -> Works:
-        """From birth to the final account."""
+        """Create a project and take it to its final account."""
         self.procuring().quoted().awarded().contracted().executing().paid("advance", 4_000)
         self.verified(1, 2).paid("milestone", 3_000, 1)
         return self.accepted().paid("milestone", 7_000, 2).settled()
 
     def lots(self) -> Sequence[RandomDraw]:
-        """The evaluations' lots that wait for their number."""
+        """Return the evaluation draws that await their random number."""
         query = select(RandomDraw).where(RandomDraw.purpose == "evaluation", RandomDraw.drawn_at.is_(None))
         return db.session.scalars(query.order_by(RandomDraw.id)).all()
 
@@ -452,12 +452,12 @@ class Works(Story):
             for login in ("worker1", "affairs"):
                 with begin_write() as now:
                     random_draws.enter_number(self.as_(login), draw, number, now)
-            if draw.drawn_at is None:  # the clock draws from many
+            if draw.drawn_at is None:  # the scheduler completes large draws
                 self.pass_days(0.01)
 
     @cached_state
     def evaluating(self) -> Works:
-        """Who is asked was drawn, and the day of asking has come."""
+        """Draw the invitees and advance to the start of the evaluation."""
         self.draw_lots()
         for _ in range(400):
             evaluation = evaluation_queries.newest(self.project.id)
@@ -467,7 +467,7 @@ class Works(Story):
         raise AssertionError(self.project.state)
 
     def drawn(self) -> list[Actor]:
-        """Who is asked, in the lot's order."""
+        """Return the invitees in the order drawn."""
         evaluation = evaluation_queries.newest(self.project.id)
         assert evaluation is not None
         actors = [
@@ -478,7 +478,7 @@ class Works(Story):
 
     @cached_state
     def answered(self, yes: int, no: int = 0, mark: int = 4) -> Works:
-        """So many of those asked answer."""
+        """Have this many invitees answer."""
         for n, who in enumerate(self.drawn()[: yes + no]):
             with begin_write() as now:
                 answer_actions.answer(who, self.project, Answers(n < yes, mark), now)
@@ -486,7 +486,7 @@ class Works(Story):
 
 
 def link_to_bidder(works: Works, login: str) -> None:
-    """Somebody is tied to the firm of contractor1, as an opening finds it."""
+    """Record a person's link to contractor1's company, as opening the quotations would."""
     invitation, contractor = (
         queries.procurement(works.project.id),
         queries.contractor_of(works.as_("contractor1").id),
@@ -504,7 +504,7 @@ def link_to_bidder(works: Works, login: str) -> None:
 
 
 def settled(app: Flask, clock: ManualClock, founded: Founded) -> Works:
-    """A community with a project of four seats, done, paid and settled; who evaluates it is not drawn yet."""
+    """A community with a settled project of four benches, whose evaluators are not yet drawn."""
     works = Works(app, clock, founded)
     works.begin()
     works.oversee()

@@ -1,4 +1,4 @@
-"""Proposals for tests: a community's year as far as somebody wants it, by the acts people take."""
+"""Builders that take a community's proposals to any state, using real actions."""
 
 from __future__ import annotations
 
@@ -66,21 +66,21 @@ class Story:
 
     @property
     def now(self) -> datetime:
-        """The clock."""
+        """The current time."""
         return self.clock.now()
 
     @property
     def cycle(self) -> Cycle:
-        """Its cycle."""
+        """The current cycle."""
         return cycle_queries.by_id(self.cycle_id)
 
     def as_(self, login: str) -> Actor:
-        """Somebody, with the roles of now."""
+        """Return the actor for a login, with their current roles."""
         return self.founded.actor(login, self.now)
 
     @cached_state
     def begin(self, pack: Ruleset | None = None) -> Story:
-        """The cycle is open and its pack's notice is over."""
+        """Open the cycle and let the notice of its rules end."""
         self.cycle_id = cycles.opened(self.founded, self.now, pack).id
         self.clock.forward(timedelta(days=13))  # nothing happens meanwhile but reminders
         self.pass_days(1)
@@ -88,23 +88,23 @@ class Story:
 
     @cached_state
     def pass_days(self, days: float) -> None:
-        """Let time go by, the clock doing its work each day."""
+        """Advance the clock, running the scheduler each day."""
         for _ in range(int(days)):
             self.clock.forward(timedelta(days=1))
             tick(self.app)
             sign_due(self.app)
         db.session.rollback()
-        db.session.expire_all()  # what was read before is read again
+        db.session.expire_all()  # reload what the scheduler changed
 
     @cached_state
     def draft(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
-        """A draft."""
+        """Create a draft proposal."""
         with begin_write() as now:
             return actions.draft(self.as_(who), self.cycle, words, now)
 
     @cached_state
     def submitted(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
-        """A submitted proposal."""
+        """Create a submitted proposal."""
         proposal = self.draft(words, who)
         with begin_write() as now:
             actions.show_similar(self.as_(who), proposal, now)
@@ -114,7 +114,7 @@ class Story:
 
     @cached_state
     def seconded(self, words: Text = TEXT, who: str = "resident01", by: int = 10) -> Proposal:
-        """One with its seconds."""
+        """Create a proposal with enough supporters."""
         proposal = self.submitted(words, who)
         for n in range(by, by + self.cycle.pack.seconders):
             with begin_write() as now:
@@ -123,7 +123,7 @@ class Story:
 
     @cached_state
     def screened(self, passed: bool = True, words: Text = TEXT, who: str = "resident01") -> Proposal:
-        """One the officer screened."""
+        """Create a screened proposal."""
         proposal = self.seconded(words, who)
         ground = None if passed else "manager_duty"
         with begin_write() as now:
@@ -132,14 +132,14 @@ class Story:
 
     @cached_state
     def deliberating(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
-        """One whose deliberation has begun."""
+        """Create a proposal in deliberation."""
         proposal = self.screened(True, words, who)
         self.pass_until(proposal, "deliberating")
         return queries.by_id(proposal.id)
 
     @cached_state
     def pass_until(self, proposal: Proposal, state: str) -> None:
-        """Let time go by until a proposal is in a state."""
+        """Advance the clock until a proposal reaches a state."""
         for _ in range(60):
             if queries.by_id(proposal.id).state == state:
                 return
@@ -148,7 +148,7 @@ class Story:
 
     @cached_state
     def advanced(self, words: Text = TEXT, who: str = "resident01", days: int = 0) -> Proposal:
-        """One the council advanced, on notice (D2); `days` later."""
+        """Create a proposal that the council advanced, post its D2 notice and let `days` pass."""
         proposal = self.deliberating(words, who)
         with begin_write() as now:
             conditions.give_opinions(self.as_("officer"), proposal, proposal.estimate, now)
@@ -158,7 +158,7 @@ class Story:
 
     @cached_state
     def advance(self, proposal: Proposal) -> None:
-        """The council's motion, and minutes that stand."""
+        """Advance a proposal as a carried motion with final minutes would."""
         moderator = self.as_("moderator")
         with begin_write() as now:
             cycle_hookspecs.apply_motion_decision("proposal.advance", proposal.id, "carry", moderator, now)
@@ -176,7 +176,7 @@ class Story:
 
     @cached_state
     def selected(self, words: Text = TEXT, who: str = "resident01", over: bool = True) -> Proposal:
-        """One the residents chose, on notice (D3); the counting of its vote is another package's story."""
+        """Create a selected proposal on notice (D3), without counting a real vote."""
         proposal = self.advanced(words, who, days=20)
         with begin_write() as now:
             conditions.meet(self.as_("officer"), proposal, now)

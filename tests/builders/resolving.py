@@ -1,4 +1,4 @@
-"""One proposal before real sessions of the council, and what outsiders get of it."""
+"""Helpers that take a proposal through real council sessions and read the published result."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ def priced_proposal(council: Council, resolve_by: str = "council") -> tuple[Stor
 
 
 def close_and_sign_minutes(council: Council) -> None:
-    """The session is closed, and its minutes stand."""
+    """Close the session and finalise its minutes."""
     council.close()
     council.draw()
     council.sign()
 
 
 def carry_first_item(council: Council) -> str:
-    """A session that carries its first item; its code."""
+    """Hold a session that carries its first item, and return the session's code."""
     council.convene()
     council.open()
     council.open_item()

@@ -1,4 +1,4 @@
-"""Files of people as a roll brings them."""
+"""Builders for roll import files."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from micro_projects.community.people.roll.rules import RollLine
 
 
 def roll_lines(place_id: int) -> list[RollLine]:
-    """The demo's roll as its own file would say it."""
+    """Return the demo's roll as import rows."""
     entries = queries.roll(place_id)
     names = queries.secrets([entry.person_id for entry in entries], "name")
     phones = queries.secrets([entry.person_id for entry in entries], "phone")

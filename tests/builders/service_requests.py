@@ -1,4 +1,4 @@
-"""Matters for tests: reported, answered and confirmed by the acts people take."""
+"""Builders that report, answer and confirm service requests."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.web.transactions import begin_write
 
 @dataclass
 class ServiceRequestScenario(Works):
-    """A community's year with a project that something is reported about."""
+    """A community with a project about which residents report problems."""
 
     def report(
         self,
@@ -23,32 +23,32 @@ class ServiceRequestScenario(Works):
         who: str = "resident05",
         **more: GuestReporter,
     ) -> ServiceRequest:
-        """Somebody reports something; nobody signed in for an empty name."""
+        """Report a problem; an empty login reports anonymously."""
         with begin_write() as now:
             by = self.as_(who) if who else actions.VISITOR
             return actions.report(by, self.project, topic, text, now, **more)
 
     def answer(self, matter: ServiceRequest, who: str, text: str = "已经修好，复查过") -> ServiceRequest:
-        """The office that holds it answers."""
+        """Have the responsible office answer."""
         with begin_write() as now:
             handler_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
     def solved(self, matter: ServiceRequest, who: str = "resident05") -> ServiceRequest:
-        """The reporter says yes."""
+        """Have the reporter confirm that the problem is solved."""
         with begin_write() as now:
             reply_actions.confirm(self.as_(who), matter, now)
         return self.read(matter)
 
     def not_solved(self, matter: ServiceRequest, who: str = "resident05") -> ServiceRequest:
-        """The reporter says no."""
+        """Have the reporter reply that the problem is not solved."""
         with begin_write() as now:
             reply_actions.deny(self.as_(who), matter, "还是晃", now)
         return self.read(matter)
 
     def read(self, matter: ServiceRequest) -> ServiceRequest:
-        """A matter as it stands now."""
+        """Reload a service request."""
         code = matter.code
         db.session.rollback()
-        db.session.expire_all()  # the clock writes in a session of its own
+        db.session.expire_all()  # the scheduler writes in its own session
         return queries.by_code(code)

@@ -1,4 +1,4 @@
-"""Attempts at what staff do in a contractor's place: purchases, paper documents and imports. See `money_acts`."""
+"""Attempts at staff actions for a contractor: purchases, paper documents and imports. See `money_actions`."""
 
 from io import BytesIO
 

@@ -1,4 +1,4 @@
-"""People who come to the pages one after the other, each with a browser of their own."""
+"""Several users who visit pages in turn, each with their own client."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from support.founded import PASSWORD
 
 
 class Visits:
-    """What people see and press, each signed in by name."""
+    """Reads pages and submits forms as users identified by login."""
 
     def __init__(self, app: Flask, clock: ManualClock) -> None:
         self.app, self.clock = app, clock
         self._browsers: dict[str, Client] = {}
 
     def browser(self, who: str) -> Client:
-        """Somebody's own; a visitor's for an empty name."""
+        """Return a user's client; an empty login gives an anonymous one."""
         if who not in self._browsers:
             client = self._browsers[who] = self.app.test_client()  # type: ignore[assignment]
             if who:
@@ -34,24 +34,24 @@ class Visits:
         return self._browsers[who]
 
     def sees(self, who: str, path: str, status: int = 200) -> str:
-        """The words of a page, without its marks."""
+        """Return a page's text without markup."""
         answer = self.browser(who).get(path)
         assert answer.status_code == status, (who, path, answer.status_code)
         return re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", answer.get_data(as_text=True)))
 
     def sends(self, who: str, path: str, status: int = 303, **typed: Any) -> str:
-        """Press a form's button: where it leads, or what the page says."""
+        """Submit a form and return the redirect target or the page's text."""
         answer = self.browser(who).post(path, data=typed)
         text = answer.get_data(as_text=True)
         assert answer.status_code == status, (who, path, answer.status_code, text[-2500:])
         return str(answer.headers.get("Location", "")) or text
 
     def opens(self, who: str, path: str) -> Page:
-        """A page with its forms, as it stays open in a tab."""
+        """Return a page with its forms, like a tab left open."""
         return self._page(who, self.browser(who).get(path), 200)
 
     def presses(self, who: str, at: str | Page, end: str, status: int = 200, **typed: Any) -> Page:
-        """Fill in the page's own form whose address ends so, press its button, and go on to where that leads."""
+        """Submit the page's form whose action has this ending, and follow redirects."""
         form = (self.opens(who, at) if isinstance(at, str) else at).form(end, frozenset(typed))
         answer = self.browser(who).post(urlsplit(form.action).path, data={**form.values, **typed})
         return self._page(who, answer, status)
@@ -64,7 +64,7 @@ class Visits:
         return page
 
     def days(self, days: int) -> None:
-        """Let time go by; the clock does what is due."""
+        """Advance the clock and run due jobs."""
         db.session.rollback()
         self.clock.forward(timedelta(days=days))
         tick(self.app)

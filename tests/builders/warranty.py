@@ -1,4 +1,4 @@
-"""A finished project with a defect that its firm left, given to another firm through the pages."""
+"""Builders for a warranty defect that the contractor ignores and another company repairs."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from support.state_cache import cached_state
 
 
 def get_contractor(works: Works, n: int) -> Contractor:
-    """That of contractor<n>."""
+    """Return the company of contractor `n`."""
     contractor = queries.contractor_of(works.as_(f"contractor{n}").id)
     assert contractor is not None
     return contractor
 
 
 def finish_project(works: Works) -> None:
-    """Firm 1 did it, and ¥300 are kept back; firms 2 and 3 have contracts elsewhere."""
+    """Have contractor 1 finish, with ¥300 retained. Contractors 2 and 3 have other contracts."""
     works.registered(1, 2, 3)
     for login in ("contractor3", "contractor2"):
         works.born().procuring().quoted(**{login: 16_000}).awarded(login).contracted()
@@ -28,20 +28,20 @@ def finish_project(works: Works) -> None:
 
 
 def leave_defect_unrepaired(works: Works, who: str = "resident10", text: str = "椅背断裂") -> None:
-    """Reported, and the contractor's time is over."""
+    """Report a defect and let the contractor's deadline pass."""
     Visits(works.app, works.clock).sends(who, f"/matters/new?about={works.code}", topic="work", text=text)
     works.pass_days(20)
 
 
 def assign_repair(pages: ProjectPages, n: int, yuan: int, status: int = 200) -> str:
-    """The officer gives the newest defect to firm `n`."""
+    """Have the officer assign the newest defect to contractor `n`."""
     listed = pages.opens("officer", "/warranty/mend").html.split('name="defect"')[1].split("</select>")[0]
     typed = {"defect": re.findall(r'value="([^"]+)"', listed)[-1], "firm": get_contractor(pages.works, n).id}
     return pages.press("officer", "/warranty/mend", status, amount=str(yuan), reason="催了三次", **typed)
 
 
 def start_third_party_repair(pages: ProjectPages, yuan: int = 100) -> None:
-    """All of that: firm 2 is to mend, and firm 1's suspension is on notice."""
+    """Assign an ignored defect to contractor 2, with contractor 1's suspension on notice."""
     _start_third_party_repair(pages.works, yuan)
 
 

@@ -1,4 +1,4 @@
-"""What a program written against the first release calls with other arguments than today's still does its work."""
+"""Calls with the first release's arguments still work."""
 
 import sys
 from importlib import import_module

@@ -1,4 +1,4 @@
-"""The clock ends a cycle once, when all is final."""
+"""The scheduler ends a cycle once, when everything in it is final."""
 
 from __future__ import annotations
 

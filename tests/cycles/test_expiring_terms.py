@@ -1,4 +1,4 @@
-"""A term that leaves an office, a firm or the district without anybody is told a month ahead to who can renew it."""
+"""A term whose expiry would leave a vacancy is announced a month ahead to whoever can renew it."""
 
 from __future__ import annotations
 

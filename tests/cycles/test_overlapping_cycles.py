@@ -1,4 +1,4 @@
-"""The turn of the year: opening the next cycle takes nothing from the one that still runs."""
+"""Opening the next cycle does not affect one that is still running."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""C1 over HTTP: planned with a preview, moved by the council, opened by the officer, its pack on notice."""
+"""Planning, carrying and opening a cycle over HTTP, and the notice of its rules (C1)."""
 
 from __future__ import annotations
 

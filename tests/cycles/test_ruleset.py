@@ -1,4 +1,4 @@
-"""Every rule of a pack can be set, is explained, and is read by the code that keeps it; what an old pack said stays."""
+"""Every cycle rule is configurable, explained and used, and stored rule sets keep their meaning."""
 
 from __future__ import annotations
 

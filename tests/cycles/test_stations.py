@@ -1,4 +1,4 @@
-"""Where a cycle stands follows from what happened, never from a date alone."""
+"""A cycle's stage follows from events, never from the date alone."""
 
 from __future__ import annotations
 

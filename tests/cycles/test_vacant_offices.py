@@ -1,4 +1,4 @@
-"""An office that the procedure needs and nobody holds is on the desk of whoever appoints, and of who waits for it."""
+"""A vacant required role appears in the tasks of those who appoint it and those who depend on it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The demo as it is kept in the repository, taken over by an empty installation."""
+"""The stored demo snapshot, loaded into an empty installation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever looks for the first time has voted after five presses."""
+"""A first-time visitor can vote in five clicks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The bar takes a community on: the others act as the tour has them act, and nothing is wrong afterwards."""
+"""Skipping a demo community to its next stage leaves consistent data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The demo that is kept in the repository opens at every schema to come, and is whole."""
+"""The stored demo snapshot migrates to the current schema intact."""
 
 from __future__ import annotations
 

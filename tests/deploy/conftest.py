@@ -1,4 +1,4 @@
-"""What stands around the program on real machines."""
+"""Fixtures for the services around a deployed application."""
 
 from __future__ import annotations
 

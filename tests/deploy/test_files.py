@@ -1,4 +1,4 @@
-"""The files that the manual copies to a Debian: units that systemd reads, settings that the program takes."""
+"""The shipped systemd units and settings files are valid."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""nginx as the manual sets it up: what people send arrives, who they are too, and who is slow holds nobody else up."""
+"""The documented nginx setup forwards requests and client addresses, and isolates slow clients."""
 
 from __future__ import annotations
 

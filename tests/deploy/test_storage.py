@@ -1,4 +1,4 @@
-"""Photos in a bucket: what people upload, see and lose there is what it is in a folder."""
+"""Bucket storage behaves like folder storage."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Two machines behind one nginx: one dies, each gets a newer release, and whoever is clicking notices nothing.
+"""Two hosts behind nginx survive a crash and a rolling upgrade without affecting users.
 
-Each has a network namespace and an address of its own, as in docs/admin/several-hosts.md. Where the account can make none,
-they stand side by side on the loopback.
+Each has its own network namespace and address, as in docs/admin/several-hosts.md. Without permission to create
+namespaces, both use the loopback interface.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A cycle whose pack is on notice, and people who act in it."""
+"""A cycle whose rules are on notice, and its users."""
 
 from __future__ import annotations
 

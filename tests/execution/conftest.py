@@ -1,4 +1,4 @@
-"""A community with an open cycle, a drawn supervisor, and projects carried by people."""
+"""A community with an open cycle, a supervisor and project builders."""
 
 from __future__ import annotations
 

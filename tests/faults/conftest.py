@@ -1,4 +1,4 @@
-"""A community in the middle of something, for the moment at which something goes wrong."""
+"""Communities in mid-procedure, for fault injection."""
 
 from __future__ import annotations
 

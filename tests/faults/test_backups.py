@@ -1,4 +1,4 @@
-"""A back-up made while people vote: nothing acknowledged before it is missing, and only a whole one comes back."""
+"""A backup made during voting contains every acknowledged ballot, and only complete backups restore."""
 
 from __future__ import annotations
 

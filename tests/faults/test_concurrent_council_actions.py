@@ -1,7 +1,7 @@
-"""A session under many hands at once: chairs, votes, leaving and closing; on both databases (invariant 7).
+"""Concurrent chairing, voting, leaving and closing, on both databases (invariant 7).
 
-Every vote that was acknowledged before the declaration is counted, every later one is refused; whatever came first,
-what is kept agrees with itself, and what is seen is what is kept.
+Votes acknowledged before the declaration are counted and later ones refused. In any order, the records are consistent
+and match the live view.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Two people press at once: one act is done, the other is refused in words, and nothing happens twice."""
+"""Of two simultaneous decisions, one succeeds and the other gets a clear refusal."""
 
 from __future__ import annotations
 

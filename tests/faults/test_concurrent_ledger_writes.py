@@ -1,4 +1,4 @@
-"""The ledger beside the bank, other people's money and a court, all at once: each comes first or second, never between."""
+"""Concurrent bank, contribution and freeze actions on the ledger are serialised."""
 
 from __future__ import annotations
 

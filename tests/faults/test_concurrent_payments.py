@@ -1,4 +1,4 @@
-"""Money and work at once: releases, reversals, verifications and variations in any order never spend a fen too much."""
+"""Concurrent releases, reversals, verifications and variations never overspend."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whatever a server, a database or a role is set to, acts mean the same; what cannot be right is named at the start."""
+"""Server, database and role settings do not change behaviour; unusable ones are reported at startup."""
 
 from __future__ import annotations
 

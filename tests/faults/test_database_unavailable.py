@@ -1,4 +1,4 @@
-"""A database that cannot be written, or is not there: said in words, nothing half written, and it heals by itself."""
+"""A read-only or unreachable database gives a clear error and no partial write, and recovery is automatic."""
 
 from __future__ import annotations
 

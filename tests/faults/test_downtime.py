@@ -1,4 +1,4 @@
-"""Down for forty days in the middle of a vote: each due thing is done once, in order, with both times."""
+"""After forty days of downtime during a vote, each job runs once, in order, recording its due and actual times."""
 
 from __future__ import annotations
 

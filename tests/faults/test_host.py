@@ -1,4 +1,4 @@
-"""`serve` on a machine as it comes: a zone that is an offset, several installations under one account."""
+"""`serve` with a fixed-offset time zone, and with several installations under one account."""
 
 from __future__ import annotations
 

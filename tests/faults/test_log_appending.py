@@ -1,4 +1,4 @@
-"""Four processes append at once while they and the signer are killed: no gap, no fork, no act without its entries."""
+"""Killing four appending processes and the signer leaves no gap, fork or unlogged action."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A district moves from SQLite to PostgreSQL while people use it: all of it and proved, or nothing."""
+"""Moving a live district from SQLite to PostgreSQL is verified and atomic."""
 
 from __future__ import annotations
 

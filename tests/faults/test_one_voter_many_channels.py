@@ -1,4 +1,4 @@
-"""One voter over every channel at once, in four processes of fifty threads: one counted, and paper ends the rest."""
+"""One voter using every channel from four processes of fifty threads is counted once, and paper prevails."""
 
 from __future__ import annotations
 

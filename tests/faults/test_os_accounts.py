@@ -1,4 +1,4 @@
-"""SQLite under more than one account of the machine, and a back-up where nobody may write."""
+"""SQLite shared by several system accounts, and a backup to an unwritable location."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An act is done between two statements of somebody who only reads: they see the moment before it, whole."""
+"""A reader sees a consistent snapshot when a write commits between two of its queries."""
 
 from __future__ import annotations
 

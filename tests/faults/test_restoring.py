@@ -1,4 +1,4 @@
-"""Back-up and restore on a bad day: a full disk, another machine, the second try, the wrong folder."""
+"""Backup and restore with a full disk, another host, a retry or the wrong folder."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The folder that several machines share is not mounted: what lies in it is neither taken for lost nor made anew."""
+"""Files in an unmounted shared folder are neither treated as lost nor regenerated."""
 
 from __future__ import annotations
 

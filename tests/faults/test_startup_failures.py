@@ -1,4 +1,4 @@
-"""`init`, `demo` and `doctor` on a bad day: broken off, in production, with folders that are not the account's."""
+"""`init`, `demo` and `doctor` after an interruption, in production, and with another account's folders."""
 
 from __future__ import annotations
 

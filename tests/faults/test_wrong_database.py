@@ -1,4 +1,4 @@
-"""A data folder meets a database that is not its own, or an older copy: nothing in the folder is destroyed."""
+"""A foreign or outdated database causes no deletion in the data folder."""
 
 from __future__ import annotations
 

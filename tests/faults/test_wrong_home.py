@@ -1,4 +1,4 @@
-"""The district's database meets a data folder that is not its own: a mistyped HOME, a new machine without the keys."""
+"""Starting with the wrong data folder: a mistyped HOME, or a new host without the keys."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A command is told to write where nothing can be written: a mistyped folder, a disk that is not mounted."""
+"""Commands given an unwritable path, such as a mistyped folder or an unmounted disk."""
 
 from __future__ import annotations
 

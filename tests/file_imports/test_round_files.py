@@ -1,4 +1,4 @@
-"""The file of a round is shown as it is written, or refused in words."""
+"""A round file is displayed as written, or rejected with a clear message."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""A stranger's reader of an evidence bundle, written from docs/reference/evidence-bundle.md alone: files as path → bytes.
+"""An independent evidence bundle reader, written only from docs/reference/evidence-bundle.md.
 
-It asks what somebody at home would: is what I read here what the signed log says?
+It takes files as path → bytes and checks that the readable ones agree with the signed log.
 """
 
 import base64

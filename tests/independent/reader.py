@@ -1,6 +1,6 @@
-"""A stranger's reader of the public log, written from the specifications alone; it knows nothing of our code.
+"""An independent reader of the public log, written only from the specifications.
 
-C2SP signed-note, tlog-checkpoint, tlog-tiles; RFC 6962 §2.1; RFC 8785. The signature check is libsodium's.
+C2SP signed-note, tlog-checkpoint, tlog-tiles; RFC 6962 §2.1; RFC 8785. Signatures are checked with libsodium.
 """
 
 import base64

@@ -1,4 +1,4 @@
-"""A stranger at home with a bundle refuses each forgery of it, with a reader of their own: mended manifest or not."""
+"""The independent reader rejects each forged bundle, even with a recomputed manifest."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Strangers read a played year's log: a reader made from the specifications, and somebody else's Merkle tree."""
+"""The independent reader and a third-party Merkle library verify a simulated year's log."""
 
 import base64
 

@@ -1,4 +1,4 @@
-"""doctor on a played year: it finds nothing, and names exactly the invariant that a hand-made corruption breaks."""
+"""`doctor` passes a simulated year, and names exactly the invariant that each corruption breaks."""
 
 from __future__ import annotations
 

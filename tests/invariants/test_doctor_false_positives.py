@@ -1,4 +1,4 @@
-"""doctor finds nothing in what is unusual and was done by the rules."""
+"""`doctor` reports nothing for unusual but valid data."""
 
 from __future__ import annotations
 

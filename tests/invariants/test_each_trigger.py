@@ -1,8 +1,8 @@
-"""Every guard in the database refuses what it is there for, each by itself, in plain SQL, on both databases.
+"""Each trigger and constraint rejects its violation in isolation, on both databases.
 
-The other guards are taken away meanwhile, and so are foreign keys: what is refused, this very one refused. Rows come
-from `support.lawful`. Constraints, and triggers that follow from a transition table or from `append_only`, are tried
-without being listed; the others stand in `EXPLICIT_CASES`, or are named in a test of their package.
+Other triggers and foreign keys are disabled meanwhile. Rows come from `support.valid_rows`. Constraints and triggers
+generated from a state machine or `append_only` are tested automatically; the others are in `EXPLICIT_CASES` or named
+in their package's tests.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Invariant 14: every transition table is walked; each step is somebody's, and there is an act that takes it."""
+"""Invariant 14: every transition has a responsible role and an action that performs it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The database itself refuses each violation in plain SQL, whoever asks it: on SQLite and on PostgreSQL."""
+"""SQLite and PostgreSQL reject direct SQL that violates an invariant."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whole cycles over HTTP: a stage on a founded application, its people signing in through pages."""
+"""Fixtures for complete cycles over HTTP."""
 
 from __future__ import annotations
 

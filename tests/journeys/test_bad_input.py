@@ -1,4 +1,4 @@
-"""What people do wrong with a form, by accident or on purpose: refused in words, and nothing is half done."""
+"""Mistaken or malicious form input gets a clear error and changes nothing."""
 
 from __future__ import annotations
 

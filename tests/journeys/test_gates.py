@@ -1,7 +1,6 @@
-"""A year in which somebody tries to go round every gate: each time refused, in the right words, and nothing happens.
+"""Every attempt to bypass a step of the procedure is refused, and the year then continues normally.
 
-Early, in the wrong role, from another community, with an objection open, without a quorum, without the third
-person. After each try the year goes on as it should.
+The attempts are early, in the wrong role or community, despite an objection, or without a quorum or third person.
 """
 
 from __future__ import annotations

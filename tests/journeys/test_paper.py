@@ -1,4 +1,4 @@
-"""After a played year: what can be printed of a session, a round, a project says what people need on paper."""
+"""The printouts of a simulated year's sessions, rounds and projects have the required content."""
 
 from __future__ import annotations
 

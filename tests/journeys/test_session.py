@@ -1,8 +1,7 @@
-"""A session of 21 members, held by people with browsers from its call to minutes that nobody had to correct.
+"""A session of 21 members over HTTP, from convening to minutes that need no correction.
 
-In it: a recusal that the program found, a quorum lost in the middle of a vote and found again, an amendment, a secret
-vote, a tie. What only a browser does (wall, phones, a broken line) is in browser/test_session.py; every kind of event
-with its sentence in council/minutes/test_prose.py.
+It includes a detected recusal, a quorum lost and regained during a vote, an amendment, a secret vote and a tie. See
+also browser/test_session.py and council/minutes/test_prose.py.
 """
 
 from __future__ import annotations

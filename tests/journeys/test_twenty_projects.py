@@ -1,4 +1,4 @@
-"""Twenty projects of different kinds, played through the pages to their ends: to the last fen."""
+"""Twenty varied projects are completed over HTTP, with every fen accounted for."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The year that `support/year.py` plays, from the council's first session on, comes to its end."""
+"""The year simulated by `support/year.py` runs to completion."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Codes that people type: what they hold, and that a slip of the finger is found."""
+"""Encoding of typed codes and detection of typos."""
 
 from __future__ import annotations
 

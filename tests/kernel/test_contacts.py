@@ -1,4 +1,4 @@
-"""Nobody's telephone or identity number becomes public by what somebody writes."""
+"""Phone and identity numbers in user text are kept from publication."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What a code is called, in a disclosure of which kind."""
+"""Labels for codes, by kind of disclosure."""
 
 from __future__ import annotations
 

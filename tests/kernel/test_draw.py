@@ -1,4 +1,4 @@
-"""Public lots: anyone redraws them, nobody bends them."""
+"""Public random draws are reproducible and cannot be biased."""
 
 from dataclasses import replace
 

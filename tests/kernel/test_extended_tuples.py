@@ -1,4 +1,4 @@
-"""A named tuple with later fields is the tuple that it was; they are read by name."""
+"""A named tuple with added fields unpacks as before; the new fields are read by name."""
 
 from __future__ import annotations
 

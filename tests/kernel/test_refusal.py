@@ -1,4 +1,4 @@
-"""Refusals: a value with words, raised only when the rule says no."""
+"""Refusals carry a message and are raised only when their condition fails."""
 
 import pytest
 

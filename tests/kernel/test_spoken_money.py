@@ -1,4 +1,4 @@
-"""Estimates as people say them."""
+"""Parsing colloquial cost estimates."""
 
 import pytest
 

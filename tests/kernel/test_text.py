@@ -1,4 +1,4 @@
-"""Text people type: nothing hidden stays in it, names are shortened."""
+"""Removing invisible characters from user text, and masking names."""
 
 from unicodedata import category, is_normalized
 

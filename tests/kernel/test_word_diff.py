@@ -1,4 +1,4 @@
-"""How one text became another: read word by word, nothing lost, no number or Latin word cut, in bounded time."""
+"""Word diffs are lossless, keep numbers and Latin words intact, and take bounded time."""
 
 import random
 import re

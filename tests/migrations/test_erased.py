@@ -1,4 +1,4 @@
-"""Whom an earlier release erased is left as this one would leave them; nobody else loses anything."""
+"""People erased by an earlier release are erased to today's standard, without affecting others."""
 
 from __future__ import annotations
 

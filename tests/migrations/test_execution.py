@@ -1,4 +1,4 @@
-"""Projects of an application from before 0005 are read by today's packages: what was done, and what is under way."""
+"""Finished and running projects from before migration 0005 remain usable."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every migration up and down on both databases, and what they make equals the models."""
+"""Every migration runs up and down on both databases, and the result matches the models."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objectors whom an earlier release entered are found by the clock that forgets strangers."""
+"""The data retention job finds objectors recorded by an earlier release."""
 
 from __future__ import annotations
 

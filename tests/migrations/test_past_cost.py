@@ -1,4 +1,4 @@
-"""What a past project cost is put right by 0036 where its final account left something owed, and back."""
+"""0036 reversibly corrects the cost of past projects whose final account left money owing."""
 
 from __future__ import annotations
 

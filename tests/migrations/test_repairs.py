@@ -1,4 +1,4 @@
-"""0036 builds the table of mendings anew on SQLite: its rows stay, and what was asked to be paid for them."""
+"""0036 rebuilds the repairs table on SQLite, preserving its rows and their payment requests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""0048 builds suspensions and vacancies anew on SQLite: rows and guards stay, and no second one is lost going back."""
+"""0048 rebuilds suspensions and vacancies on SQLite, preserving rows and triggers; downgrading loses none."""
 
 from __future__ import annotations
 

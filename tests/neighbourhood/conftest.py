@@ -1,4 +1,4 @@
-"""A community with a project in use, under warranty, that people report things about: made once per run."""
+"""A community with a project under warranty, built once per run."""
 
 from __future__ import annotations
 

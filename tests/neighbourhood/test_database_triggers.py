@@ -1,4 +1,4 @@
-"""Plain SQL past every action is refused: who ends a matter, what was written, what a defect holds."""
+"""Triggers protect the closing and text of service requests, and holds for defects, from direct SQL."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A line that a newer edition leaves out is not shown as if it held."""
+"""A line dropped from a newer edition of a list is not shown as current."""
 
 from __future__ import annotations
 

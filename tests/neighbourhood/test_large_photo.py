@@ -1,4 +1,4 @@
-"""A phone's largest photo reaches the application through the proxy that stands before it."""
+"""The largest phone photos pass through the reverse proxy."""
 
 from __future__ import annotations
 

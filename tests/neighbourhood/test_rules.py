@@ -1,4 +1,4 @@
-"""What the rules say alone: no application, no database."""
+"""Pure rules for service requests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From a report to the reporter's last word: who may do what, and what the clock does meanwhile."""
+"""A service request from report to confirmation: permissions and scheduled jobs."""
 
 from __future__ import annotations
 

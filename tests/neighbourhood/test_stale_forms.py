@@ -1,4 +1,4 @@
-"""Whoever answers a matter, shows it or says whether it is solved means what they read, and what they ticked."""
+"""Answering, publishing or confirming a service request applies only to what the form showed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A calendar brought as a table: what would change is shown, and one press changes just that."""
+"""Importing a calendar table previews its changes and applies exactly those."""
 
 from __future__ import annotations
 

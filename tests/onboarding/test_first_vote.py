@@ -1,4 +1,4 @@
-"""A district starts here: from the wheel in an empty folder, with an office's workbooks, to its residents' first vote."""
+"""From installing the wheel and importing workbooks to a district's first vote."""
 
 from __future__ import annotations
 

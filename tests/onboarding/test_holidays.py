@@ -1,4 +1,4 @@
-"""The coming year's holidays are asked for in time: no period may run through the Spring Festival for want of them."""
+"""Next year's holidays are requested before any period could span the Spring Festival."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`doctor` says that the last administrator's term runs out, and what it says afterwards lets the district in."""
+"""`doctor` warns before the last administrator's term ends, and its advice restores access."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Founded in one act: a district that works from its first day, and to which more is added in the same way."""
+"""Setting up a working district in one transaction, and extending it later."""
 
 from __future__ import annotations
 

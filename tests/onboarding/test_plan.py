@@ -1,4 +1,4 @@
-"""What an office has is understood, and every bad row is named as the spreadsheet counts it."""
+"""Setup workbooks are parsed, and invalid rows are reported by their spreadsheet row number."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The same workbook, brought again, undoes nothing that was decided since."""
+"""Reimporting a workbook does not undo later changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The same district, written down in the shapes that offices use."""
+"""Different workbook layouts give the same district."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""The first page calls to a ballot those whose ballot it is."""
+"""The home page prompts only eligible voters to vote."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""In a district of many communities the first page and open data name them all, and go into one."""
+"""The home and open data pages list and link every community of a large district."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The one thing open to somebody, by where the cycle stands and what they may."""
+"""The suggested action depends on the cycle's stage and the user's permissions."""
 
 from __future__ import annotations
 

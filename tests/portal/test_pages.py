@@ -1,4 +1,4 @@
-"""Home, community, cycle: the first question answered, for a visitor and for those who act."""
+"""The home, community and cycle pages, for visitors and participants."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Search: two-character words are found, within the act that discloses; the question is cut, never run."""
+"""Search finds two-character words, indexes on disclosure and treats queries as text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What neighbours pass on leads to the page itself, says what holds now, and tells nothing that is not public."""
+"""Shared content links to its page, is current and contains only public information."""
 
 from __future__ import annotations
 

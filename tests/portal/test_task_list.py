@@ -1,4 +1,4 @@
-"""The desk: every package's items in order of deadline, overdue first, what blocks them in words."""
+"""The task list orders all packages' items by deadline and explains what blocks them."""
 
 from __future__ import annotations
 

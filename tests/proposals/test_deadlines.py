@@ -1,4 +1,4 @@
-"""Desks, pages and letters tell the days that the procedure keeps: to approve, to ask the district, to carry on."""
+"""Tasks, pages and notifications show the enforced deadlines for approval, review and carry-over."""
 
 from dataclasses import replace
 from datetime import date, timedelta

@@ -1,4 +1,4 @@
-"""The meeting's decision that an officer attaches stands on no public page: auditors find it."""
+"""An officer's attached decision document is available to auditors but not public."""
 
 from __future__ import annotations
 

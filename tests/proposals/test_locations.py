@@ -1,4 +1,4 @@
-"""Where a proposal lies: pressed on a picture without a script, or a grid; by whom, until when; never its text."""
+"""Setting a proposal's location by map or grid: permissions, deadline and an unchanged text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A desk that is longer than it lists says so, and what others have to do takes no place on it."""
+"""A truncated task list says so, and other people's tasks do not use up its limit."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""No proposal ends because the program was down while its author or the council had time to act."""
+"""An outage during the author's or council's time to act never makes a proposal lapse."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of proposals over HTTP: every form's way through, what is refused, and how many statements they take."""
+"""Proposal pages over HTTP: forms, refusals and query counts."""
 
 from __future__ import annotations
 

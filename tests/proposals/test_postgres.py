@@ -1,4 +1,4 @@
-"""The same story on PostgreSQL: guards, the clock's questions and the pages' statements."""
+"""Proposal triggers, scheduler queries and pages on PostgreSQL."""
 
 from dataclasses import replace
 from datetime import date

@@ -1,4 +1,4 @@
-"""However long the rule pack's notice takes, residents get their time to propose, and the year's money stays."""
+"""A delayed notice of the cycle rules reduces neither the proposal period nor the budget."""
 
 from __future__ import annotations
 

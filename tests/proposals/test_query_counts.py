@@ -1,4 +1,4 @@
-"""What proposals' pages and lists ask of the database does not grow with them, nor with their state."""
+"""Query counts of proposal pages and lists do not depend on size or state."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who lives with an author judges nothing of the proposal, and is not asked to."""
+"""Members of an author's household cannot decide on the proposal and are not asked to."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objections that come beside each other, or late: each is answered, and nothing is left waiting."""
+"""Simultaneous and late objections are all answered and leave nothing blocked."""
 
 from __future__ import annotations
 

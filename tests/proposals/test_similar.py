@@ -1,4 +1,4 @@
-"""Proposals like one's own: found by what they are about, in Chinese and English, and each with a way on."""
+"""Similar proposals are found in Chinese and English, each with a suggested next step."""
 
 from __future__ import annotations
 

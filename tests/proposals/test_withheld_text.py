@@ -1,4 +1,4 @@
-"""What was withheld of a proposal's text in one notice is not printed by the next."""
+"""Text redacted from one notice is not repeated in the next."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The machine's clock is set, back or forth, while people vote and periods run: nothing is done by it until it is right."""
+"""After a clock jump in either direction, no work is done until the time is trusted again."""
 
 from __future__ import annotations
 

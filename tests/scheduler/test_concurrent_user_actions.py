@@ -1,4 +1,4 @@
-"""What somebody did between the clock's look and its act is not lapsed, called late, adjourned or erased."""
+"""The scheduler respects user actions made between finding a due job and running it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A tick with nothing due costs the same whatever is over: counted in SQLite's own steps, not in time."""
+"""An idle tick's work, measured in SQLite steps, does not grow with history."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Seeing that nothing is due costs the same with a hundred residents and with a million."""
+"""An idle tick's query plans do not depend on the number of residents."""
 
 from __future__ import annotations
 

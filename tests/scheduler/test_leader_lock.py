@@ -1,4 +1,4 @@
-"""Several machines, one clock and one signer at a time; who is lost has no turn any more."""
+"""Only one host runs the scheduler and signer at a time, and a disconnected host loses the lock."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tick: each due thing once, in order, with both times, however long the program was down."""
+"""Each due job runs once, in order, recording its due and actual times, after any downtime."""
 
 from __future__ import annotations
 

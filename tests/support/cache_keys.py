@@ -1,4 +1,4 @@
-"""Convert a maker's inputs to plain values for cache keys that are the same in every worker."""
+"""Convert a builder's inputs to plain values for cache keys that are the same in every worker."""
 
 from __future__ import annotations
 

@@ -1,11 +1,11 @@
 """Cache test states: the first test builds one with real actions, and later tests copy it.
 
-    @kept
-    def freeze(self) -> Round: …            a maker's method, or a fixture (below `@pytest.fixture`)
+    @cached_state
+    def freeze(self) -> Round: …            a builder's method, or a fixture (below `@pytest.fixture`)
 
-The cache key hashes the previous state, the maker with its arguments and source, the clock, the settings and the
-test's patches. After any other write to the database, makers run uncached for the rest of the test. Patches made
-inside a maker are not cached: apply them outside.
+The cache key hashes the previous state, the builder with its arguments and source, the clock, the settings and the
+test's patches. After any other write to the database, builders run uncached for the rest of the test. Patches made
+inside a builder are not cached: apply them outside.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def cached_state(maker: Callable[P, R]) -> Callable[P, R]:
 
     @functools.wraps(maker)
     def reach(*args: P.args, **kwargs: P.kwargs) -> R:
-        """Call the maker through the state cache, if the test has one."""
+        """Call the builder through the state cache, if the test has one."""
         cache = StateCache.current
         return maker(*args, **kwargs) if cache is None else cache.reach(maker, args, kwargs)
 
@@ -176,7 +176,7 @@ class StateCache:
             return (folder / "told").exists()
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
-        """Cache the current database, data folder and maker result, if there is room and the result can be pickled."""
+        """Cache the current database, data folder and builder result, if there is room and the result can be pickled."""
         while rundir.free_bytes(self.databases.folder) < MIN_FREE_BYTES[self.engine.dialect.name]:
             if not evict_unused(self.databases):
                 return
@@ -193,7 +193,7 @@ class StateCache:
             (folder / "told").write_bytes(pickled)
 
     def _take(self, folder: Path, stories: list[Any]) -> Any:
-        """Switch to a cached state, restore the clock and stories, and return the maker's cached result."""
+        """Switch to a cached state, restore the clock and stories, and return the builder's cached result."""
         self.at = self.waiting = folder.name
         self.copied, self.since = True, process_time()
         self.app.extensions["vault"] = Vault.at(folder / "home" / "keys")
@@ -239,11 +239,11 @@ def _list_modification_times(folder: Path | str) -> Iterator[tuple[str, int]]:
                 yield from _list_modification_times(entry.path)
 
 
-# Pickling of makers' results, with ORM rows stored by their column values
+# Pickling of builders' results, with ORM rows stored by their column values
 
 
 def _dump(result: Any, stories: list[Any]) -> bytes:
-    """Pickle a maker's result, storing stories by index and ORM rows by their columns."""
+    """Pickle a builder's result, storing stories by index and ORM rows by their columns."""
 
     class Pickler(pickle.Pickler):
         def persistent_id(self, one: Any) -> Any:

@@ -1,4 +1,4 @@
-"""A connection that served one test shows the next one nothing of it."""
+"""A reused connection leaks nothing from the previous test."""
 
 import sqlite3
 import subprocess

@@ -1,4 +1,4 @@
-"""The order keeps every test, begins with what makes the played year, and lets long tests come before short ones."""
+"""Ordering keeps every test, builds the simulated year first and runs long tests before short ones."""
 
 from __future__ import annotations
 

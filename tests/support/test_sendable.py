@@ -1,4 +1,4 @@
-"""A form that only a test's client could send is a fault of its page."""
+"""The page checks reject forms that a browser could not submit."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A state is reached once and copied; who comes another way, or after somebody wrote, gets it made."""
+"""A state is built once and copied, but rebuilt after different steps or other writes."""
 
 from __future__ import annotations
 

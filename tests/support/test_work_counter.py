@@ -1,4 +1,4 @@
-"""Work is counted, and no test holds a stopwatch."""
+"""The work counter is accurate, and no test measures elapsed time."""
 
 import re
 

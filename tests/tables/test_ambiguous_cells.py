@@ -1,4 +1,4 @@
-"""A cell that says more than one thing, or a row that only begins like a signature, is not read as something else."""
+"""Ambiguous cells, and rows that only resemble a signature line, are not misread."""
 
 from __future__ import annotations
 

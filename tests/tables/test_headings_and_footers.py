@@ -1,4 +1,4 @@
-"""A unit said above the headings holds for the amounts, and a total or a signature is no row though it reads as one."""
+"""Units above the headings apply to amounts, and totals and signature lines are not data."""
 
 from __future__ import annotations
 

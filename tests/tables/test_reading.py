@@ -1,4 +1,4 @@
-"""Tables are read as people meant them, or what stands in the way is named with its row."""
+"""Tables are parsed as intended, or each error is reported with its row."""
 
 from __future__ import annotations
 

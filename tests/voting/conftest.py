@@ -1,4 +1,4 @@
-"""A founded district with a cycle in which proposals were advanced and D2 let go; the package's own steps follow."""
+"""A cycle with advanced proposals whose D2 notice has taken effect."""
 
 from __future__ import annotations
 

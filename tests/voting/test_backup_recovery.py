@@ -1,4 +1,4 @@
-"""A vote that an older back-up brings back: who hears what is lost, and what is never opened or counted again."""
+"""Restoring an older backup of a vote: who is notified, and what is never reopened or recounted."""
 
 from __future__ import annotations
 

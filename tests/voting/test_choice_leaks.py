@@ -1,11 +1,9 @@
-"""No figure depends on a choice before counting: two applications whose ballots differ in nothing but the choices are equal.
+"""Two installations whose ballots differ only in their choices are indistinguishable before counting.
 
-The same played year twice; the same people vote at the same instants by the same channels, but for other projects.
-Every page, export, feed, file and header of every role, every log line, every row of every table and every file in
-the data folder is then the same, byte for byte. Chance is the same in both applications (what is drawn at random comes
-from one seed per request), so that nothing has to be overlooked but form tokens and the sealed bytes, which libsodium
-draws. Before closing the sealed bytes of one application are put into the other, so that the roots and the log are the same
-as well: nobody without the key can tell them apart, so whatever still differs comes from a choice.
+The same people vote at the same times through the same channels, but for different projects. Every page, export,
+feed, header, log line, table row and data file must be identical. Randomness is seeded per request, so only form
+tokens and libsodium's ciphertexts are ignored. Before closing, one installation's ciphertexts are copied to the other
+so that the roots and the log match too; any remaining difference must come from a choice.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The straight way: freeze, open, cast, close, open the ballots, count, adopt, D3."""
+"""A round's normal path: freeze, open, cast, close, decrypt, count, adopt and post D3."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An objection to a notice's procedure bears on all that it speaks of: what follows is done for all at once."""
+"""An objection to a notice's procedure applies to all its subjects at once."""
 
 from __future__ import annotations
 

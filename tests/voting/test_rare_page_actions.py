@@ -1,4 +1,4 @@
-"""What is seldom needed in a round, from its own pages: voiding, spoiled paper, a line taken back, a sample's question."""
+"""Rare actions through a round's pages: voiding, spoiled ballots, undoing an entry and sampling voters."""
 
 from __future__ import annotations
 

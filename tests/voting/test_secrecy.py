@@ -1,4 +1,4 @@
-"""Invariant 6: before closing nothing but sealed bytes; after opening nothing that links a ballot to a person."""
+"""Invariant 6: ballots are encrypted until closing, and cannot be linked to voters after decryption."""
 
 from __future__ import annotations
 

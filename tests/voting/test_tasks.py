@@ -1,4 +1,4 @@
-"""In the weeks of a vote a worker's desk has the work of these weeks, until it is done."""
+"""A worker's task list shows the work of a vote until it is done."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A form that is sent again after "back" adds nothing; what was taken away can be added anew."""
+"""Resubmitting after "back" adds nothing, but a removed item can be added again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The address people type: a Chinese name, a port, another number than the usual one, and https where it is real."""
+"""The base URL: Chinese domain names, non-default ports and HTTPS in production."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Long work takes a seat: who finds none is told when to come back, and no way it ends keeps one."""
+"""Slow requests need a slot: excess ones are told when to retry, and slots are always released."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A form that is closed to another community's officers does not come back to them when what they sent is refused."""
+"""A refused submission does not reveal a form to another community's staff."""
 
 from __future__ import annotations
 

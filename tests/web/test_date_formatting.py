@@ -1,4 +1,4 @@
-"""A day in a sentence is the same day wherever the machine stands."""
+"""Dates in messages do not depend on the host's time zone."""
 
 import time
 

@@ -1,4 +1,4 @@
-"""The demo is served whole or not at all."""
+"""A partly loaded demo is never served."""
 
 from __future__ import annotations
 

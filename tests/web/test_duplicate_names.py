@@ -1,4 +1,4 @@
-"""Who chooses among places or people of one name can tell which is which."""
+"""Areas and people with the same name are distinguishable in choice lists."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A form that adds something is done once, however often it arrives; another page or other words are another form."""
+"""Repeated submissions take effect once; a new page or different content counts as a new submission."""
 
 from __future__ import annotations
 

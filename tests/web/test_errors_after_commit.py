@@ -1,4 +1,4 @@
-"""Something fails once an act is written, or nobody knows whether it is: no page, and no cleaning up, may deny it."""
+"""After a successful or uncertain commit, neither error pages nor clean-up treat the action as failed."""
 
 from __future__ import annotations
 

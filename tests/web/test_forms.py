@@ -1,4 +1,4 @@
-"""What every form refuses by its shape: figures that are none, years that nobody means."""
+"""All forms reject malformed numbers and implausible years."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pages come in the language a person chose, else in their browser's, else in the usual one."""
+"""Pages use the chosen language, then the browser's, then the default."""
 
 import pytest
 from flask import render_template_string

@@ -1,4 +1,4 @@
-"""Sums as people say them, and phone numbers that can be tapped."""
+"""Colloquial amounts and tappable phone numbers."""
 
 import pytest
 

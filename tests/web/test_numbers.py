@@ -1,4 +1,4 @@
-"""Wide digits are digits; a power or a footnote behind a number is none."""
+"""Full-width digits are accepted; superscripts and footnote marks are not."""
 
 from micro_projects.web.converters import parse_typed_integer
 from micro_projects.web.forms import to_half_width

@@ -1,4 +1,4 @@
-"""Slips with the longest names, doors and titles that the forms take: each stays between its own cuts."""
+"""Slips with the longest permitted names, addresses and titles fit within their cut lines."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who signs, judges or changes something means what their page showed: what has taken its place is shown first."""
+"""Signing, deciding or editing from a stale page first shows what has changed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Messages and macros of templates: said in the reader's language, values as text wherever they stand."""
+"""Template messages and macros are translated, and always escape their values."""
 
 import pytest
 from markupsafe import escape

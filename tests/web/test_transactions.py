@@ -1,4 +1,4 @@
-"""What an act reads is the latest there is, whatever its session still remembers; its turn ends with its commit."""
+"""A write transaction reads fresh data and releases its lock on commit."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Paper: the same bytes every time, text that stays text, characters that no font has, fonts and standards inside."""
+"""PDFs: reproducible bytes, escaped text, missing glyphs, embedded fonts and standards."""
 
 from __future__ import annotations
 

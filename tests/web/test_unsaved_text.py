@@ -1,4 +1,4 @@
-"""Whichever page refuses a form, the longer texts that came with it are shown back; nothing secret is."""
+"""Every error page returns the longer texts of a refused form, but no secrets."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ export async function openBundle(file) {
       return { files, manifest, entries, pageLines, ledger: decode(files.get("data/ledger.csv")) };
     }
   } catch {
-    // Reported below, like any other file that is no bundle.
+    // Reported below, like any other file that is not a bundle.
   }
   throw new Fault("open", "notBundle");
 }

@@ -1,6 +1,6 @@
-// Says whether there is a connection, and hides what leads nowhere without one.
+// Shows the connection status and hides links that do not work offline.
 export function away(is) {
-  if (!navigator.locks) return; // plain http, or an older browser: nothing is kept, so nothing is promised
+  if (!navigator.locks) return; // plain HTTP or an older browser: no offline support
   for (const one of document.querySelectorAll("[data-offline]")) one.hidden = !is;
   for (const one of document.querySelectorAll("[data-online]")) one.hidden = is;
 }

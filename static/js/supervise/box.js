@@ -1,9 +1,8 @@
-// What was written on this phone and has not reached the server, photos included. The browser keeps it (IndexedDB)
-// until the server said that it has it. Every entry has an owner: on a borrowed phone nobody is shown another's.
-//
+// The outbox: keeps unsent entries and photos in IndexedDB until the server confirms them. Each entry is shown only to
+// its owner, because phones are shared.
 // entry: {key, owner, to, page, title, fields: [[name, value]…], photos: {name: Blob}, state, read, writtenAt, …}
-// state: draft → ready → sent, or back to refused or changed (said or read tells why).
-const news = "BroadcastChannel" in self ? new BroadcastChannel("supervise") : null; // else seen at the next page
+// state: draft → ready → sent, or back to refused or changed (`said` or `read` has the reason).
+const news = "BroadcastChannel" in self ? new BroadcastChannel("supervise") : null; // else on the next load
 let opened;
 
 function open() {
@@ -34,7 +33,7 @@ export async function entriesOf(owner) {
   return own.sort((a, b) => a.begunAt - b.begunAt);
 }
 
-// Fails when the phone has no room left: whoever calls says so.
+// Rejects if storage is full; the caller reports it.
 export async function put(entry) {
   await run("readwrite", (kept) => kept.put(entry));
   news?.postMessage(entry.key);

@@ -1,10 +1,10 @@
-// The day a visit is of goes by the server's clock, as last heard: a phone's own may be wrong, and so may its zone.
+// Visit dates use the server's last known time, because the phone's clock or time zone may be wrong.
 const AHEAD = "supervise-ahead";
 const CHINA = 8 * 3_600_000;
 
 export const keepTime = (theirs) => globalThis.localStorage?.setItem(AHEAD, String(theirs - Date.now()));
 
-// "2026-04-05" at an instant of this phone; empty while the server has not been heard.
+// Returns the date ("2026-04-05") of a local timestamp; empty until the server's time is known.
 export function dayOf(at) {
   const ahead = localStorage.getItem(AHEAD);
   if (ahead === null) return "";

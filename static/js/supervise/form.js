@@ -1,5 +1,4 @@
-// One task's form on the phone: kept as it is filled in, shown as it will be published, then sent, at once or later.
-// Where the browser keeps nothing the form works as any other.
+// A task's form: saved while typing, previewed, then sent now or later. Without browser storage it is an ordinary form.
 import "./away.js";
 import { entriesOf, put } from "./box.js";
 import { dayOf } from "./day.js";
@@ -23,11 +22,11 @@ let entry;
 let timer;
 let photosTaken;
 
-// -- what was begun before is gone on with; a form open in another tab is left to that tab ------------------------
+// Resume an earlier draft, unless another tab has it open.
 
 const mine = (key) =>
   new Promise((resolve) => {
-    const signal = patience(1000); // a page that was just reloaded lets go by then
+    const signal = patience(1000); // enough for a reloaded page to release its lock
     const held = () => {
       resolve(true);
       return new Promise(() => {}); // for as long as this page is open
@@ -54,7 +53,7 @@ async function begun() {
 
 function bringBack() {
   const day = form.elements.visited_on;
-  if (day && !entry.fields) day.value = dayOf(Date.now()) || day.value; // the page may be a copy from another day
+  if (day && !entry.fields) day.value = dayOf(Date.now()) || day.value; // the page may have been cached earlier
   for (const field of entry.fields ? form.querySelectorAll(TYPED) : []) {
     const given = entry.fields.filter(([name]) => name === field.name).map(([, one]) => one);
     if (field.type === "checkbox") field.checked = given.length > 0;
@@ -75,7 +74,7 @@ async function keep() {
   }
 }
 
-// -- photos ---------------------------------------------------------------------------------------------------
+// Photos
 
 async function takePhoto(input) {
   const [file] = input.files;
@@ -110,7 +109,7 @@ async function drawPhoto(input) {
   });
 }
 
-// -- before it is sent: what is missing, then what will be published --------------------------------------------
+// Validation and preview
 
 const wordsFor = (name) => form.elements[name.replace("photo", "alt")];
 
@@ -157,7 +156,7 @@ function counted() {
   };
 }
 
-// The sentences that go into the public log, filled in here; the server compares them with its own.
+// Builds the messages for the public log. The server compares them with its own.
 function sentences() {
   const { sentence, when } = place.dataset;
   if (when && value(when.split("=")[0]) !== when.split("=")[1]) return [];
@@ -206,7 +205,7 @@ function turn(shown) {
   place.hidden = shown;
 }
 
-// -- ready: the list of tasks sends it and says what became of it; from here only what the phone had no room for --------
+// The task list sends finished entries and shows the result. This page sends only those that could not be stored.
 
 async function finish(button) {
   button.disabled = true;
@@ -227,11 +226,11 @@ async function start() {
     bringBack();
     return true;
   } catch {
-    return false; // the browser keeps nothing
+    return false; // storage is unavailable
   }
 }
 
-// Heard from the first moment: whoever is quicker than the phone loses nothing.
+// Listen immediately, so that input during start-up is not lost.
 const ready = start();
 form.addEventListener("input", () => {
   saved.hidden = true;
@@ -246,8 +245,8 @@ for (const input of form.querySelectorAll("[type=file]")) {
 form.addEventListener("submit", async (event) => {
   event.preventDefault();
   event.stopPropagation();
-  if (!(await ready)) return form.submit(); // as any other form
-  await photosTaken; // what is sent is what was shown
+  if (!(await ready)) return form.submit(); // an ordinary submission
+  await photosTaken; // so the preview matches what is sent
   const wrong = missing();
   if (wrong) return tell(...wrong);
   untell();
@@ -260,5 +259,5 @@ window.addEventListener("pagehide", () => entry?.state === "draft" && entry.fiel
 
 if (await ready) {
   navigator.storage?.persist?.();
-  keepCopies().catch(() => {}); // no connection: the copies there are stay
+  keepCopies().catch(() => {}); // offline: keep the cached pages
 }

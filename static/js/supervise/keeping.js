@@ -1,11 +1,11 @@
-// Copies of one's own task pages for where there is no connection, with the styles and scripts they need.
+// Caches the user's task pages, styles and scripts for offline use.
 export const COPIES = "supervise";
 const LIST = "/supervise";
 const PARTS = "link[rel=stylesheet], link[rel=icon], link[rel=modulepreload], script[src]";
 
 export const isKept = async (address) => Boolean(await globalThis.caches?.match(address, { ignoreVary: true }));
 
-// The list and every task on it that says so; copies of anything else are thrown away.
+// Caches the list and the tasks marked for offline use, and evicts everything else.
 export async function keepCopies() {
   if (!navigator.serviceWorker || !navigator.onLine) return;
   await navigator.serviceWorker.register(`${LIST}/worker.js`, { scope: LIST, type: "module" });

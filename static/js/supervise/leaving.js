@@ -1,5 +1,5 @@
-// Signing out takes the copies of one's own tasks off the phone. What was written and not sent stays for its owner to
-// send later; whoever leaves is told so first, since the phone may not be theirs.
+// Signing out deletes the cached task pages. Unsent entries remain for their owner, who is warned first because the
+// phone may be borrowed.
 import { unsent } from "./box.js";
 import { COPIES } from "./keeping.js";
 
@@ -7,10 +7,10 @@ const told = document.querySelector("[data-unsent]");
 const form = document.querySelector('form[action="/sign-out"]');
 
 form.addEventListener("submit", async (event) => {
-  if (form.dataset.sure) return; // told, and pressed again
+  if (form.dataset.sure) return; // confirmed after the warning
   event.preventDefault();
-  event.stopPropagation(); // not sent yet: the button stays
-  await globalThis.caches?.delete(COPIES).catch(() => {}); // over plain http a browser has no such copies
+  event.stopPropagation(); // keeps the button enabled
+  await globalThis.caches?.delete(COPIES).catch(() => {}); // there is no cache over plain HTTP
   form.dataset.sure = "1";
   if (await unsent().catch(() => false)) told.hidden = false;
   else form.submit();

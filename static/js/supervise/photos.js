@@ -1,6 +1,5 @@
-// Photos are made small on the phone: quick to send where the line is bad, and nothing but the picture leaves it,
-// neither the place nor the time that a camera writes into its files.
-const WIDEST = 1920; // the server keeps no more
+// Shrinks photos on the phone, which speeds up uploads and strips the camera's location and time.
+const WIDEST = 1920; // the widest size stored
 
 export async function shrunk(file) {
   const picture = "createImageBitmap" in self ? await createImageBitmap(file) : await pictureOf(file);
@@ -16,7 +15,7 @@ export async function shrunk(file) {
   });
 }
 
-// An <img> of it; the page's policy allows data addresses only.
+// Returns an <img> with a data: URL, as the page's CSP requires.
 export async function pictureOf(photo, alt = "") {
   const image = new Image();
   image.alt = alt;

@@ -1,15 +1,15 @@
-// Sends what is ready, oldest first. One page or the worker at a time; should two send the same after all, the server
-// keeps one by its key and answers both alike. Fails when there is no connection: then everything stays as it is.
+// Sends ready entries, oldest first, from one page or worker at a time. The server deduplicates them by key. Rejects
+// when offline, leaving the entries queued.
 import { entriesOf, put } from "./box.js";
 import { keepTime } from "./day.js";
 import { patience } from "./patience.js";
 
 const PATIENCE = 120_000;
 
-// `now`: an entry to send first, even if the phone had no room to keep it; what became of it comes back.
+// `now` is an entry to send first, even if it could not be stored. Returns its outcome.
 export const send = (now) => navigator.locks.request("supervise-sending", () => sendAll(now));
 
-// An entry that waits is taken back to be changed; nothing comes back when it may have arrived already.
+// Reopens a queued entry for editing. Returns nothing if it may already have arrived.
 export const takeBack = (owner, key) =>
   navigator.locks.request("supervise-sending", async () => {
     const one = (await entriesOf(owner)).find((entry) => entry.key === key);
@@ -19,7 +19,7 @@ export const takeBack = (owner, key) =>
 async function sendAll(now) {
   const who = await fetch("/supervise/session", { redirect: "manual", cache: "no-store" });
   if (who.status >= 500) throw new Error(String(who.status));
-  if (!who.ok) return { ...now, signedOut: true }; // led to the sign-in page
+  if (!who.ok) return { ...now, signedOut: true }; // redirected to sign-in
   const { owner, token, now: theirs } = await who.json();
   keepTime(Date.parse(theirs));
   if (now && now.owner !== owner) return { ...now, signedOut: true };
@@ -31,7 +31,7 @@ async function sendAll(now) {
 }
 
 async function sendOne(entry, token) {
-  // From here on it may have arrived without our hearing of it: it can be sent again, but not changed.
+  // From now on it may have arrived unacknowledged, so it can be resent but not edited.
   const tried = await kept({ ...entry, tried: true });
   const answer = await fetch(entry.to, {
     method: "POST",
@@ -41,7 +41,7 @@ async function sendOne(entry, token) {
     signal: patience(PATIENCE),
   });
   if (answer.status >= 500) throw new Error(String(answer.status));
-  const said = await answer.json(); // what is no JSON did not come from the server
+  const said = await answer.json(); // a non-JSON response is not the application's
   if (said.url) {
     const { key, owner, title, begunAt } = entry;
     return kept({ key, owner, title, begunAt, state: "sent", url: said.url });

@@ -1,4 +1,4 @@
-// The list of tasks: what waits on this phone, whether there is a connection, copies for where there is none.
+// The task list: shows queued entries and the connection status, and caches pages for offline use.
 import { away } from "./away.js";
 import { entriesOf, onNews, put, remove } from "./box.js";
 import { dayOf } from "./day.js";
@@ -52,7 +52,7 @@ function button(text, then) {
   return made;
 }
 
-// What was written is thrown away only after a second press.
+// Discarding an unsent entry takes a second press.
 async function drop(entry, pressed) {
   if (entry.state !== "sent" && !pressed.dataset.sure) {
     pressed.dataset.sure = "1";
@@ -63,7 +63,7 @@ async function drop(entry, pressed) {
   await draw();
 }
 
-// The milestone was inspected by somebody else meanwhile: what was seen is still worth a visit's record.
+// Someone else has inspected the milestone, so save the observations as a visit instead.
 async function asVisit(entry) {
   const said = new Map(entry.fields);
   const photos = entry.photos.photo ? { photo1: entry.photos.photo } : {};
@@ -93,9 +93,9 @@ try {
   window.addEventListener("online", deliver);
   document.addEventListener("visibilitychange", () => document.hidden || deliver());
   await deliver();
-  await keepCopies().catch(() => {}); // no connection: the copies there are stay
+  await keepCopies().catch(() => {}); // offline: keep the cached pages
   const kept = await isKept(location.pathname);
   for (const one of document.querySelectorAll("[data-copied]")) one.hidden = !kept;
 } catch {
-  // The browser keeps nothing: the tasks open as any other page.
+  // Storage is unavailable: tasks open as ordinary pages.
 }

@@ -1,6 +1,5 @@
-// Stands between a supervisor's task pages and the net: asks the server first, and shows the copy on the phone where
-// there is no connection. It sees nothing but /supervise and what those pages are drawn with. `keeping.js` fills the
-// copies; they go when somebody signs out, or is found to be signed out.
+// Network-first service worker for /supervise and its assets. `keeping.js` fills the cache, which is deleted when the
+// user signs out or their session has expired.
 import { COPIES } from "./keeping.js";
 import { send } from "./sending.js";
 
@@ -43,7 +42,7 @@ async function page(request) {
   }
 }
 
-// A file whose address names its version never changes; the others are asked for, but not while a page came from here.
+// Versioned files come from the cache. Others are fetched, unless the page itself came from the cache.
 async function part(request) {
   const copy = await copyOf(request.url);
   const settled = request.url.includes("?v=") || Date.now() - awaySince < 2 * PATIENCE;

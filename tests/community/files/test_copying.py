@@ -1,4 +1,4 @@
-"""Copying stored files after something was broken off, and a storage that is named by a relative path."""
+"""Copying stored files after an interruption, and storage at a relative path."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`doctor --files` reads what is stored."""
+"""`doctor --files` detects damaged and missing files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""When and where a photo was taken: a camera may know the one without the other."""
+"""A photo's EXIF time and location are read independently."""
 
 from io import BytesIO
 

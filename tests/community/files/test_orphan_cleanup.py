@@ -1,4 +1,4 @@
-"""Bytes that no row names are removed after a day: not before, and nothing else."""
+"""Only orphaned uploads are deleted, and only after a day."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who gets which file, and under what policy."""
+"""Access control and security headers for stored files."""
 
 from __future__ import annotations
 

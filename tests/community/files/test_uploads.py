@@ -1,4 +1,4 @@
-"""What people (and worse) upload: decided by content, redrawn, never trusted."""
+"""Uploads are identified by content and re-encoded; malicious ones are rejected."""
 
 from __future__ import annotations
 

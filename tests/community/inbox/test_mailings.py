@@ -1,4 +1,4 @@
-"""What goes to many is kept with its act in a row, and becomes the same letters by the next tick."""
+"""A mailing is stored as one row and becomes individual notifications on the next tick."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Providers on loopback that remember what they were told: a real mail server, and one for SMS and WeCom."""
+"""Loopback mail, SMS and WeCom servers that record what they receive."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Activation codes leave in messages: sealed until then, good once, and a slip where none arrives."""
+"""Activation codes are encrypted until sent, work once, and fall back to printed slips."""
 
 from __future__ import annotations
 

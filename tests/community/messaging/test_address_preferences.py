@@ -1,4 +1,4 @@
-"""The addresses that somebody gives are those that are kept, and reach them alone."""
+"""Contact addresses are stored as entered and receive only their owner's messages."""
 
 from __future__ import annotations
 

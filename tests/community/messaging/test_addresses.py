@@ -1,4 +1,4 @@
-"""Whatever address a channel needs is somebody's own data."""
+"""Every channel's address is treated as personal data."""
 
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.data_retention.rules import CONTACTS

@@ -1,4 +1,4 @@
-"""Whoever picks up somebody's telephone learns nothing of what that person did in confidence."""
+"""Outgoing messages reveal nothing confidential to someone else holding the phone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who hears what, when and how: through real servers on loopback."""
+"""Recipients, timing and channels of messages, against loopback servers."""
 
 from __future__ import annotations
 

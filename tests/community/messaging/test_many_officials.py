@@ -1,4 +1,4 @@
-"""A district has more people in office than one file of slips or one act takes: each comes to their code."""
+"""Every role holder gets an activation code, even when they exceed one file or transaction."""
 
 from __future__ import annotations
 

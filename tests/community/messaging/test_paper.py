@@ -1,4 +1,4 @@
-"""Whom no message reaches hears on paper: once, at the door, and never more than everybody hears."""
+"""Unreachable residents get one paper notification, with public information only."""
 
 from __future__ import annotations
 

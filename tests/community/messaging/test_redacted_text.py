@@ -1,4 +1,4 @@
-"""A sentence that is withheld is read in no follower's letter, and leaves in no message."""
+"""Redacted text appears in no notification or outgoing message."""
 
 from __future__ import annotations
 

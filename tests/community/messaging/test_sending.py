@@ -1,4 +1,4 @@
-"""Each message comes to its own end, whatever a provider answers, and wakes nobody."""
+"""Each message is handled independently of provider errors, and respects quiet hours."""
 
 from __future__ import annotations
 

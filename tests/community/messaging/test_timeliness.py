@@ -1,4 +1,4 @@
-"""Who never signs in hears of what waits for them: whole, in time, and not after it is over."""
+"""People who never sign in get complete, timely messages about their tasks, and no outdated ones."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a voter, an author whose proposal lacks a consent, and a supervisor hear outside, in order, with the days."""
+"""The messages that a voter, an author and a supervisor receive over a year."""
 
 from __future__ import annotations
 

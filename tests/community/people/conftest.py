@@ -1,4 +1,4 @@
-"""People who come to the pages of a founded district."""
+"""Clients for the users of a district that is already set up."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Files put in from the command line: every bad line named on exit 2, nothing half done."""
+"""Import commands are atomic, and exit 2 with every invalid row."""
 
 from __future__ import annotations
 

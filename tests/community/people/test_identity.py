@@ -1,4 +1,4 @@
-"""One human is one person."""
+"""Detecting and merging duplicate people."""
 
 from __future__ import annotations
 

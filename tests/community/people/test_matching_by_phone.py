@@ -1,4 +1,4 @@
-"""Somebody known by name and telephone alone stays one person when their identity number is brought."""
+"""Importing an identity number does not duplicate a person known by name and phone."""
 
 from __future__ import annotations
 

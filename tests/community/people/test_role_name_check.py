@@ -1,4 +1,4 @@
-"""A slip in a number or an account gives no stranger an office: the name that is typed beside it counts."""
+"""Granting a role checks the name, so that a mistyped number or login cannot appoint a stranger."""
 
 from __future__ import annotations
 

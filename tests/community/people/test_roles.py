@@ -1,4 +1,4 @@
-"""Roles given and ended with terms, by administrators of the place only."""
+"""Only an area's administrators can grant and end its roles."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A telephone that was replaced stays replaced; one that was deleted leaves nothing behind."""
+"""Replaced phone numbers are not restored, and deleted ones leave no trace."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A community's map over HTTP: uploaded by who may, every edition kept, drawn and given out as data."""
+"""Uploading, versioning, displaying and exporting a community's map."""
 
 from __future__ import annotations
 

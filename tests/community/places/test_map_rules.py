@@ -1,4 +1,4 @@
-"""A map's file is taken only when it is exactly right, and each fault has its own words; the drawing is true and small."""
+"""Map validation gives a specific error for each fault, and the drawing is accurate and small."""
 
 from __future__ import annotations
 

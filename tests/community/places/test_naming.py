@@ -1,4 +1,4 @@
-"""Commands and workbooks name a place as people do."""
+"""Commands and workbooks accept areas by their everyday names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The demo community's council, and one thing that waits for it."""
+"""The demo community's council, with one subject awaiting a motion."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the council had to pass on is late with the sub-district, and by the limit that was disclosed for it."""
+"""Delays on referred items are attributed to the sub-district, under the published deadline."""
 
 from __future__ import annotations
 

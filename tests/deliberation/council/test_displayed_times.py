@@ -1,4 +1,4 @@
-"""A time that a page names is one that holds, also where the clock runs and is between two minutes."""
+"""Displayed times are valid even when the clock is between two whole minutes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A session from its call to minutes that stand."""
+"""A session from convening to final minutes."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What reaches the council late: an objection after it has resolved, a proposal of the year before."""
+"""Late agenda items: an objection after the resolution, and a proposal from the previous year."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two members with one name are told apart wherever the council names them; what is signed keeps its names."""
+"""Members with the same name are distinguished, without changing signed records."""
 
 from __future__ import annotations
 

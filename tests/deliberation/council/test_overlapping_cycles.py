@@ -1,4 +1,4 @@
-"""Two cycles are open: what the council does about a subject follows that subject's own year."""
+"""With two cycles open, the council applies the rules of each subject's own cycle."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A whole session over HTTP, as its people play it; every page is inspected by the client, its statements counted."""
+"""A complete session over HTTP, with page checks and query counts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Fewer than five are left to decide: what is said of it is true, and the matter waits in one place."""
+"""An item with fewer than five eligible members is referred to one body and described correctly."""
 
 from __future__ import annotations
 

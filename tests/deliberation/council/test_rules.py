@@ -1,4 +1,4 @@
-"""Quorum, majority and who may call what: pure."""
+"""Pure rules for quorum, majority and convening."""
 
 from datetime import UTC, datetime, timedelta
 from fractions import Fraction

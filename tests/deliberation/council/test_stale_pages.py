@@ -1,4 +1,4 @@
-"""A button is about what its page showed, also when another has taken its place since."""
+"""A button on a stale page never acts on a record that replaced the one shown."""
 
 from __future__ import annotations
 

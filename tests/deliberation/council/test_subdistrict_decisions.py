@@ -1,4 +1,4 @@
-"""What the sub-district decided in the council's place is not told as the council's vote."""
+"""A sub-district's decision on a referred item is not presented as a council vote."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The council on desks: a role counts where it is held; a meeting is an appointment, not a deadline."""
+"""Council tasks are limited to the role's area, and sessions appear as appointments, not deadlines."""
 
 from dataclasses import replace
 from datetime import timedelta

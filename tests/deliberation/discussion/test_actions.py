@@ -1,4 +1,4 @@
-"""Each act of P7–P9: by the right person, and refused by each guard, by its code."""
+"""Permissions and refusal codes of the actions in P7–P9."""
 
 from __future__ import annotations
 

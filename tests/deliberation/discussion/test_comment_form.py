@@ -1,4 +1,4 @@
-"""One box to speak in: what is said and what is asked, with a photo; a reason with one press."""
+"""The single form for comments and questions, with photos and one-click arguments."""
 
 from __future__ import annotations
 

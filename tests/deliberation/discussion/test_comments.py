@@ -1,4 +1,4 @@
-"""Comments: who may say what when, one level of replies, own words only, edits and corrections, and D2."""
+"""Comments: permissions, timing, one level of replies, edits, corrections and notice D2."""
 
 from __future__ import annotations
 

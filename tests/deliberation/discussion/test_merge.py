@@ -1,4 +1,4 @@
-"""A merge, whole: what each author sees, agrees to or declines with a reason; its time; seconds joined; what ends it."""
+"""Merging proposals: offers, consent, refusal, deadlines, combined supporters and cancellation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Professional opinions (P7): three kinds, each on one version, by whom and on what; late ones; what the database keeps."""
+"""Professional opinions (P7): kinds, versions, authors, delays and triggers."""
 
 from __future__ import annotations
 

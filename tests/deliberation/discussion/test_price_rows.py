@@ -1,4 +1,4 @@
-"""A price's rows, typed or copied out of a spreadsheet, come to the amount that was meant, or are asked about."""
+"""Typed or pasted price rows give the intended total or a question."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Draws with quotas: nobody above a quota, the same whoever draws, equal to a redraw written another way."""
+"""Draws respect quotas, are deterministic and match an independent implementation."""
 
 from __future__ import annotations
 

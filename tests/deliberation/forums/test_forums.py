@@ -1,4 +1,4 @@
-"""A forum from call to feedback: each guard, the lot with its replacements, the clock, the pages."""
+"""A forum from announcement to feedback: rules, draw, replacements, scheduled jobs and pages."""
 
 from __future__ import annotations
 

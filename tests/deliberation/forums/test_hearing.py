@@ -1,4 +1,4 @@
-"""A high risk and its hearing, both for real: held in the forums, answered point by point, then the ballot is open."""
+"""A high-risk proposal reaches the ballot after its hearing is held and every point is answered."""
 
 from __future__ import annotations
 

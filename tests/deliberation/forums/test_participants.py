@@ -1,4 +1,4 @@
-"""Who takes part in a forum, button by button: drawn, confirmed, answering, leaving; and a forum called off."""
+"""Drawing, confirming and withdrawing forum participants, and cancelling a forum."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is personal does not get out by a forum, and what was withheld from its entries is not shown or told again."""
+"""Forums leak no personal data and do not repeat redacted text."""
 
 from __future__ import annotations
 

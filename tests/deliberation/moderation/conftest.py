@@ -1,4 +1,4 @@
-"""A community whose proposal is deliberated, with something said about it."""
+"""A community with a proposal under discussion."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The doctor finds nothing in a sound application, and what a broken one hides."""
+"""The moderation integrity checks pass valid data and detect corruption."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Words stand in more than one place and edition: the reviewer reads all, and hiding reaches all."""
+"""Reviewing and hiding content covers all its copies and versions."""
 
 from __future__ import annotations
 

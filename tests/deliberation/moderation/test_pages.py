@@ -1,4 +1,4 @@
-"""Reports, reviews and the public count over HTTP; and where hidden words must not be."""
+"""Reports, reviews and public counts over HTTP; hidden content stays hidden."""
 
 from __future__ import annotations
 

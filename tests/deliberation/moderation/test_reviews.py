@@ -1,4 +1,4 @@
-"""Reported words: who may report, who decides, hiding, the one appeal, what strangers never see."""
+"""Moderation: who may report and decide, hiding, the single appeal and confidentiality."""
 
 from __future__ import annotations
 

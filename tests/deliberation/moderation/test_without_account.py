@@ -1,4 +1,4 @@
-"""Words that were entered at the counter are hidden: their author, who has no account, learns how to appeal."""
+"""An author without an account is told how to appeal when their content is hidden."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A community in which a question was put; and the stories of proposals, for arguments."""
+"""Fixtures for viewpoint surveys and for arguments on proposals."""
 
 from __future__ import annotations
 

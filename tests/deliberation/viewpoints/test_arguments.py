@@ -1,4 +1,4 @@
-"""The card of a proposal: written, taken from a comment, marked, in an order no majority of one group makes."""
+"""Writing and rating arguments, and a ranking that no single group controls."""
 
 from __future__ import annotations
 

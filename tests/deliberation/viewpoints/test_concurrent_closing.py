@@ -1,4 +1,4 @@
-"""What happens while the clock figures a conversation's last groups is in what it discloses."""
+"""A survey's published result includes changes made while its final groups were being computed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Conversations: by the right person, refused by each guard; groups found by the clock; the link cut at closing."""
+"""Viewpoint surveys: permissions, refusals, scheduled grouping and anonymisation at closing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Groups equal a reference made of scikit-learn; they do not depend on the order people come in."""
+"""Opinion groups match a scikit-learn reference and do not depend on the participants' order."""
 
 from __future__ import annotations
 

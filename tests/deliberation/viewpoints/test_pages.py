@@ -1,4 +1,4 @@
-"""The pages of conversations and arguments over HTTP: they work without scripts, and tell nobody of anybody."""
+"""Survey and argument pages work without JavaScript and reveal no individual's answers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a conversation's result says, and of how few people it says nothing."""
+"""A survey's result, and the suppression of small groups."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pure rules: what is shown of counts, what groups stand for, what is asked next, the order of arguments."""
+"""Pure rules for displayed counts, group summaries, the next statement and argument ranking."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sheets torn down: a resident hints, the worker looks and hangs another; a whole working day without makes it longer."""
+"""Reporting and replacing a removed paper notice; a full working day without one extends the period."""
 
 from __future__ import annotations
 

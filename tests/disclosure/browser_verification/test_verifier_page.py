@@ -1,4 +1,4 @@
-"""What the page that checks is made of: one script, one file, words in both languages, other people's code unchanged."""
+"""The verification page's assets: one script, one file, both languages and unmodified vendored code."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Holidays that are entered while a notice runs take none of its working days."""
+"""Holidays added during a notice period do not reduce its working days."""
 
 from __future__ import annotations
 

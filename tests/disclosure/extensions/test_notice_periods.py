@@ -1,4 +1,4 @@
-"""Periods grow, and only grow: after outages, and when the sheet was not hung in time."""
+"""Notice periods are extended after outages and late posting, and never shortened."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whether people could reach the program: measured, kept, disclosed, shown."""
+"""Measuring, storing, disclosing and displaying uptime."""
 
 from __future__ import annotations
 

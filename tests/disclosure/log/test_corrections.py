@@ -1,4 +1,4 @@
-"""A correction reads as one: the newest first, what it corrects, and what differs, word by word."""
+"""Corrections are shown newest first, with the corrected entry and a word diff."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A played year's disclosures: each after its schema, each page in words, every posting told as often as stated."""
+"""A simulated year's disclosures match their schemas, render readably and cover every posting."""
 
 from __future__ import annotations
 

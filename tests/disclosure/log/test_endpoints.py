@@ -1,4 +1,4 @@
-"""The log in the published formats as anybody reads it: only what is signed, from anywhere, asked for again rarely."""
+"""The log's public endpoints serve only signed entries, to any origin, with caching."""
 
 from __future__ import annotations
 

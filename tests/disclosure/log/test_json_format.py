@@ -1,4 +1,4 @@
-"""The machine form is what a stranger checks: entry, manifest, parts; the same alone, in a batch, and asked again."""
+"""An entry's JSON, manifest and parts are identical alone, in a batch and on repeated requests."""
 
 from __future__ import annotations
 

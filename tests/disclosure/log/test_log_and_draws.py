@@ -1,4 +1,4 @@
-"""The log cannot be rewritten and says what it says to anybody's code; lots are drawn by two and redrawn by anyone."""
+"""The log is append-only and independently readable; random draws need two people and are reproducible."""
 
 from __future__ import annotations
 

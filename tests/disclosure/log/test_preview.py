@@ -1,4 +1,4 @@
-"""Before an act publishes, whoever does it sees exactly what becomes public; only that is then published."""
+"""A preview shows exactly what the action then publishes."""
 
 from __future__ import annotations
 

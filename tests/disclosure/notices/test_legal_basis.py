@@ -1,4 +1,4 @@
-"""On what a notice's period rests stands on its sheet; D3's table says each project's title, turnout in words."""
+"""Printed notices cite the basis of their period, and D3 shows project titles and turnout."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of notices, objections, lots and the log: they open, say the right thing, and cost what they may."""
+"""Content and query budgets of the pages for notices, objections, draws and the log."""
 
 from __future__ import annotations
 

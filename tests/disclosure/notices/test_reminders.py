@@ -1,4 +1,4 @@
-"""Reminders: to whom, when, once each, and never of what is done."""
+"""Each reminder is sent once, to the right person, and never for finished work."""
 
 from __future__ import annotations
 

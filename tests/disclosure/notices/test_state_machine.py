@@ -1,4 +1,4 @@
-"""Whatever people do and however time goes, a gate opens neither early nor over an objection (invariant 2)."""
+"""No sequence of actions lets a notice take effect early or despite an objection (invariant 2)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Several objections: answered together or apart, found by the same handler, limited in number, listed; and slips."""
+"""Multiple objections: joint and separate answers, assignment, limits, lists and slips."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objections: who, when, who decides, what follows; and that they hold the gate (invariants 2 and 11)."""
+"""Objections: eligibility, timing, decisions, consequences and holds (invariants 2 and 11)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objections and redactions from their own pages: who is offered which button, and what everybody reads afterwards."""
+"""The buttons offered on objection and redaction pages, and their published results."""
 
 from __future__ import annotations
 

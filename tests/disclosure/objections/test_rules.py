@@ -1,4 +1,4 @@
-"""Objection rules and facts as people read them: pure."""
+"""Pure rules and displayed facts of objections."""
 
 from __future__ import annotations
 

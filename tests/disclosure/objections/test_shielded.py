@@ -1,4 +1,4 @@
-"""Who made a shielded objection is on no page, in no letter, entry or journal row, for nobody but its handler."""
+"""Only its handler can identify a shielded objector: pages, notifications, log and audit trail do not."""
 
 from __future__ import annotations
 

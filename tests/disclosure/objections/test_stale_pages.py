@@ -1,4 +1,4 @@
-"""A page that stayed open settles no answer to an objection that it did not show."""
+"""A stale page cannot decide on an answer to an objection that it did not show."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Every cell of the procedure's table: an objection is made, taken up and upheld by acts, and what must follow follows.
-
-upheld as  | C1, D1, D2 | D3 | E1 | E3 | E6
-"""
+"""The consequence of each ground for upholding an objection to notices C1, D1, D2, D3, E1, E3 and E6."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The files of the played year, made once per worker and read by many tests."""
+"""The simulated year's open data, generated once per worker."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A project to which much happened, carried by people's acts: its releases add up to its end, and its bundle verifies."""
+"""An eventful project's releases add up to its final state, and its bundle verifies."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is undone, done again or done late: the tables say what the procedure says."""
+"""Open data reflects steps that were undone, repeated or late."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No cell of a CSV starts a formula, and what was written can always be got back."""
+"""CSV escaping prevents formulas and is reversible."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Days that moved, an acceptance that fell, steps that are late: the files say of them what the application says."""
+"""Open data agrees with the application on changed dates, overturned acceptances and delays."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The data of a whole district in one file: what each year's files say, whole, and no more memory for more years."""
+"""The district archive contains every year's files and is built in constant memory."""
 
 from __future__ import annotations
 

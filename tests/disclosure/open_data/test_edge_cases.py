@@ -1,4 +1,4 @@
-"""Work that stood still, firms that changed, facts that were withheld: the files say what happened, and no more."""
+"""Open data for paused work, replaced contractors and redacted facts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Feeds and calendars, read by other people's libraries."""
+"""Third-party libraries can parse the feeds and calendars."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The files of a whole year: right by other people's schemas and readers, and right in what they say."""
+"""A year's open data has the right values and passes third-party schemas and readers."""
 
 from __future__ import annotations
 

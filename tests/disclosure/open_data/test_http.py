@@ -1,4 +1,4 @@
-"""How the files are answered: stable, cacheable, for every reader, without a cookie, within few statements."""
+"""Open data responses are stable, cacheable, public and cookie-free, and need few queries."""
 
 from __future__ import annotations
 

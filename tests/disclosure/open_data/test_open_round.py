@@ -1,4 +1,4 @@
-"""What anybody chose is in no open data, no header of it, no feed, until the round has closed; turnout only as the log says it."""
+"""Open data, headers and feeds reveal no choices during a vote, and only the published turnout."""
 
 from __future__ import annotations
 

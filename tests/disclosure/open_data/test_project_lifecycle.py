@@ -1,6 +1,6 @@
-"""What a smooth year lacks: awards that fall, contractors replaced, less paid than agreed, late work, termination.
+"""Open data for cancelled awards, replaced contractors, reduced payments, delays and termination.
 
-Pure: a project's disclosures are written down here, and every file must say what they say.
+These are pure tests: each file must agree with the disclosures defined here.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The printed sheet: made once after signing, the same for ever, its square code read back, posted by its hash."""
+"""Printable notices are generated once after signing, have a readable QR code and are posted by hash."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A back-up is older than what was asked, declined and withheld of one entry: all that was withheld is so again."""
+"""Redactions are reapplied after restoring an older backup."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A public photo or document is withheld as a part is: by two offices, everywhere at once, appealable, then gone."""
+"""Redacting a photo or document: two offices, immediate effect, appeal and destruction."""
 
 from __future__ import annotations
 

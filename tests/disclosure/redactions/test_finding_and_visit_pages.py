@@ -1,4 +1,4 @@
-"""Words withheld from the log leave the pages of their finding, supervisor's visit or site visit."""
+"""Redacted text disappears from the pages of findings, supervisors' visits and site visits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An act that repeats withheld words discloses the mark; its rows keep the words, for an appeal that is upheld."""
+"""Later actions publish a placeholder for redacted text, but store the original in case an appeal succeeds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Words withheld from the log leave the pages of proposals, the council, projects and firms, and are not told again."""
+"""Redacted text disappears from proposal, council, project and contractor pages, and is not republished."""
 
 from __future__ import annotations
 

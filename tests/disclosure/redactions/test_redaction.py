@@ -1,4 +1,4 @@
-"""Withholding: two people of two offices, hidden at once everywhere, appealable, then destroyed; all else provable."""
+"""Redaction: two offices, immediate effect, appeal and destruction, with the rest still verifiable."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The signer's process outlives whatever goes wrong in a pass: with it the other processes of its machine would end."""
+"""The signer survives any error in a pass, since its exit would stop the other processes."""
 
 from __future__ import annotations
 

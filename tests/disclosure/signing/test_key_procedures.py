@@ -1,4 +1,4 @@
-"""The written procedures (docs/admin/keys.md) by the commands that carry them out: rotation, loss, restore, witnesses."""
+"""The procedures in docs/admin/keys.md: key rotation, key loss, restoring and witnesses."""
 
 from __future__ import annotations
 

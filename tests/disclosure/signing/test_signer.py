@@ -1,4 +1,4 @@
-"""The signer signs what extends its last, and nothing else; a crash at any point loses and doubles nothing."""
+"""The signer signs only extensions of its last checkpoint, and a crash loses or duplicates nothing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""X8: the list is gone through item by item; only what failed is mended and looked at again, each in its own time."""
+"""Acceptance (X8): only failed checklist items are rectified and rechecked, each with its own deadline."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Acceptance, the account and the warranty over HTTP: each person on their own page, photos and all."""
+"""Acceptance, the final account and the warranty over HTTP."""
 
 from __future__ import annotations
 

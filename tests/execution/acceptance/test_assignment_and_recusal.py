@@ -1,4 +1,4 @@
-"""Who is asked, and who stands aside, when work is accepted and its account agreed on."""
+"""Task assignment and recusal during acceptance and settlement."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where firms are paid: a changed account counts only after finance heard it on the phone."""
+"""A contractor's new bank account takes effect only after finance confirms it by phone."""
 
 from __future__ import annotations
 

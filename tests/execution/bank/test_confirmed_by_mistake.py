@@ -1,4 +1,4 @@
-"""A firm confirmed what did not arrive: it is paid all the same, once, and no receipt says what is not so."""
+"""A contractor who wrongly confirmed receipt is still paid exactly once, with accurate receipts."""
 
 from __future__ import annotations
 

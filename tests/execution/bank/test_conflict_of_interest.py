@@ -1,4 +1,4 @@
-"""Who is tied to a firm does nothing by which its payment could be ordered a second time, or go unseen."""
+"""Staff linked to a contractor cannot enable or conceal a second payment to it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Statements as Chinese banks really write them, and as people spoil them: read right, or each bad line named."""
+"""Chinese banks' CSV statements are parsed correctly, or each invalid line is reported."""
 
 from __future__ import annotations
 

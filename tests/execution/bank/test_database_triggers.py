@@ -1,4 +1,4 @@
-"""Plain SQL past every action is refused by the database: where money goes, once, and what the bank said."""
+"""Triggers protect payee accounts, payment orders and statements from direct SQL."""
 
 from __future__ import annotations
 

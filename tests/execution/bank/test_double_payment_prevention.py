@@ -1,4 +1,4 @@
-"""Whatever finance says of a return, and takes back: what may be on its way is not ordered again."""
+"""A payment that may be in transit cannot be ordered again, whatever finance records or undoes."""
 
 from __future__ import annotations
 

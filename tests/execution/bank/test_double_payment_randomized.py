@@ -1,4 +1,4 @@
-"""Orders, refusals, returns, reversals and statements in any order, beside a bank that knows what the firm has."""
+"""Random orders, rejections, returns, reversals and statements never pay twice, against a model bank."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A month without a line is a file of headings alone, the same in every such month."""
+"""Statements with only headings can be imported for several months, although the files are identical."""
 
 from __future__ import annotations
 

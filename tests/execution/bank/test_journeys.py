@@ -1,4 +1,4 @@
-"""Money that the bank refused, and what finance takes back: over the pages, each sum made by hand."""
+"""Rejected and reversed payments over HTTP, against independently calculated totals."""
 
 from __future__ import annotations
 

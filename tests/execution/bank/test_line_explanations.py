@@ -1,4 +1,4 @@
-"""A general account: its other lines are explained many at once, then by themselves, and public only as a sum."""
+"""Unrelated lines of a general account are explained in bulk or by rule, and published only as a total."""
 
 from __future__ import annotations
 

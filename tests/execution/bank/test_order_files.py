@@ -1,4 +1,4 @@
-"""A payment order as banks take it."""
+"""Exporting payment orders in banks' formats."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From an account on the phone to a receipt on paper, over the pages people use."""
+"""The bank pages, from confirming an account to printing a receipt."""
 
 from __future__ import annotations
 

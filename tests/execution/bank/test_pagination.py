@@ -1,4 +1,4 @@
-"""Years of orders and statements: the bank's page reads a dozen of each, and leads on to every earlier one."""
+"""The bank page shows a dozen orders and statements, and links to all earlier ones."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a project did not need of a contribution goes back through the bank, like every other payment."""
+"""Unused contributions are refunded through the bank like any other payment."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An advance that comes back is one line of the bank, whole; a contributor's share of it goes out as another."""
+"""A repaid advance matches one bank line, and the contributor's refund another."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""退汇: which payment came back is never guessed, for whoever reverses the wrong one pays twice."""
+"""A returned payment (退汇) is never matched by guessing, since reversing the wrong one pays twice."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the bank's rules say, without a database."""
+"""Pure rules for banking."""
 
 from __future__ import annotations
 

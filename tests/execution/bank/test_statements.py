@@ -1,4 +1,4 @@
-"""The bank's lines beside the ledger's postings: matched where it is sure, decided by people where it is not."""
+"""Bank lines are matched to postings automatically when certain, otherwise by staff."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""December is compared as bank and ledger stood at its end, whatever of January is known by then."""
+"""December is reconciled as of its last day, regardless of January's data."""
 
 from __future__ import annotations
 

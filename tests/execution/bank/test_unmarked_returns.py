@@ -1,4 +1,4 @@
-"""What is a payment's return on finance's word alone may be anybody's money: the auditor sees it."""
+"""The auditor sees bank lines that only finance has identified as returned payments."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What finance hands to the treasury: codes on grants and payments, vouchers that balance and survive a spreadsheet."""
+"""Treasury exports: budget codes, and balanced vouchers that survive a spreadsheet."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""camt.053 in the versions banks send, and files made to hurt whoever reads them."""
+"""Parsing camt.053 statements in several versions, and rejecting malicious files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who is tied to a firm vouches for nothing of it, and somebody else is asked."""
+"""Staff linked to a contractor cannot verify its work, and the task goes to someone else."""
 
 from __future__ import annotations
 

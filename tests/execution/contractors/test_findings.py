@@ -1,4 +1,4 @@
-"""What a finding costs a firm: only its own, and only a defect of the work that it was its turn to mend."""
+"""A finding counts against a contractor only for a defect that it was responsible for repairing."""
 
 from __future__ import annotations
 

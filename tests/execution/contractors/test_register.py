@@ -1,4 +1,4 @@
-"""The register of firms: a record that is counted, a suspension that nobody chooses."""
+"""The contractor register: computed performance records and automatic suspensions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""When the person who speaks for a firm leaves, two offices put another in their place."""
+"""Replacing a contractor's representative takes two offices."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a contract says of retention and penalty is what the program will do, also where the pack has neither."""
+"""A contract's stated retention and penalty are those applied, even if the cycle rules have neither."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Months and years are closed; what is left is carried over once, whole; the year's statement is the sum by hand."""
+"""Closing months and years, carrying over the remainder once, and the annual statement's totals."""
 
 from __future__ import annotations
 

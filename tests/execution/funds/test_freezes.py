@@ -1,4 +1,4 @@
-"""Money a court or an audit stopped does not move, whoever asks; two offices stop it, two let it go."""
+"""Frozen money cannot move; freezing and releasing it each take two offices."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who is asked to decide a counter-entry, and who stands aside."""
+"""Assignment and recusal for decisions on income reversals."""
 
 from __future__ import annotations
 

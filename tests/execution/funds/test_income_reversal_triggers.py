@@ -1,4 +1,4 @@
-"""What the database refuses of counter-entries, whoever writes them."""
+"""Triggers protect income reversals from direct SQL."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What was recorded wrongly as having come in is taken back by a public counter-entry of two people, never edited."""
+"""Wrongly recorded income is never edited: two people reverse it with a public counter-entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The ledger: opened, reserved, released, returned; equal to a sum by hand; kept by the database itself."""
+"""The ledger's opening, reservations, releases, returns, totals and triggers."""
 
 from __future__ import annotations
 

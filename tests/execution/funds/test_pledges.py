@@ -1,4 +1,4 @@
-"""Money beside the public's: agreed, arrived, and what is not needed back in proportion, exact to the fen."""
+"""Contributions: agreement, receipt and proportional refunds, exact to the fen."""
 
 from __future__ import annotations
 

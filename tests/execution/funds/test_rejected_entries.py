@@ -1,4 +1,4 @@
-"""By the pages' own buttons: what one office recorded the other sends back, and a pledge falls."""
+"""Rejecting another office's entries and cancelling a contribution agreement, through the pages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a void round keeps for a proposal that the district may still approve, followed to its end."""
+"""Money reserved after a void round for a proposal that the district may still approve."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""X5: photos and documents one after the other; when and where they say; the same photo twice; a month in words."""
+"""Milestone evidence (X5): uploads, times and locations, duplicate photos and monthly reports."""
 
 from __future__ import annotations
 

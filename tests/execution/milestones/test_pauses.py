@@ -1,4 +1,4 @@
-"""X5, X6: work that stands still has a reason and an end; dates move and the contract's own are kept; waits have limits."""
+"""Pauses (X5, X6) have a reason and an end, and move deadlines while preserving the contract's dates."""
 
 from __future__ import annotations
 

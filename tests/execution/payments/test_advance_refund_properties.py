@@ -1,6 +1,6 @@
-"""The machine of money, led to where an advance is asked back; then its parts come back in any order.
+"""The payment state machine, starting from a reclaimed advance whose parts are repaid in any order.
 
-Longer: ``ADVANCE_LIVES=40``.
+For a longer run, set ``ADVANCE_LIVES=40``.
 """
 
 from __future__ import annotations

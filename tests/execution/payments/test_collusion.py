@@ -1,8 +1,8 @@
-"""Two people cannot pay, whatever offices they hold between them (invariant 9); nor can three, for work nobody verified.
+"""Two people cannot make a payment, whatever their roles (invariant 9); nor can three, for unverified work.
 
-One is the contractor, the other whoever you like; both hold both roles of a pair, and a supervisor's seat with that role.
-They try every act that has to do with money, as often as anything new succeeds; then what takes money back or stops it,
-one act at a time, and everything again. That the search finds a way where there is one is shown by a third person.
+One is the contractor. Both hold each role of a pair, including a supervisor's seat where it applies. They repeat
+every financial action until nothing new succeeds, then try each reversing or blocking action and start again. A
+control with a third person shows that the search finds a path when one exists.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Where a delay, a reduction, another firm and an early end meet, each fen still goes to whom it belongs.
+"""Combinations of delay, reduction, replacement and termination allocate every fen correctly.
 
-The sums are made by hand: a contract of ¥16,000 with an advance of ¥4,000 and parts of ¥3,000 (30 %) and ¥7,000.
+The contract is ¥16,000, with an advance of ¥4,000 and milestones of ¥3,000 (30%) and ¥7,000.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Money always finds its way: nobody's silence, no pause and no old invoice keeps it, the account or the year.
+"""Inaction, pauses and old invoices cannot block payments, settlement or closing the year.
 
-The sums are made by hand: a contract of ¥16,000 with an advance of ¥4,000 and parts of ¥3,000 (30 %) and ¥7,000.
+The contract is ¥16,000, with an advance of ¥4,000 and milestones of ¥3,000 (30%) and ¥7,000.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""What an auditor finds about a payment reaches the finance office, and stands on the payment's page."""
+"""An auditor's finding on a payment reaches the finance office and appears on the payment's page."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the list of payments and the firm's letters say of the money."""
+"""The wording of payment lists and contractors' notifications."""
 
 from __future__ import annotations
 

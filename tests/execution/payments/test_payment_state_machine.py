@@ -1,8 +1,9 @@
-"""Money and milestones at random: whoever tries what, in whatever order, no fen goes where it may not (invariants 8, 9).
+"""Random sequences of payment and milestone actions preserve invariants 8 and 9.
 
-After each step the ledger is compared with what the contract, its variations and its payments say, by plain SQL that no
-page and no act uses. An act is done or refused; a refused one leaves nothing behind.
-Longer: ``MONEY_MACHINE=200x40`` (lives × steps), with ``--hypothesis-seed``.
+After each step, independent SQL compares the ledger with the contract, variations and payments. A refused action must
+change nothing.
+
+For a longer run, set ``MONEY_MACHINE=200x40`` (runs × steps) and ``--hypothesis-seed``.
 """
 
 from __future__ import annotations

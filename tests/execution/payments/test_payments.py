@@ -1,4 +1,4 @@
-"""X7, X11: each condition of a payment alone stops it, in words; an invoice is used once; what came back is reversed."""
+"""Payments (X7, X11): each unmet condition blocks one, invoices are used once, and returns are reversed."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""A sum in a letter, an entry or on paper is the one that the ledger has.
+"""Amounts in notifications, log entries and printouts match the ledger.
 
-¥18,000 resolved, ¥16,000 signed, with an advance of ¥4,000 and parts of ¥3,000 (30 %) and ¥7,000.
+¥18,000 is approved and ¥16,000 contracted, with an advance of ¥4,000 and milestones of ¥3,000 (30%) and ¥7,000.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""An advance that comes back whole after part of it was asked back: the firm owes nothing, and keeps what it earned.
+"""If a partly reclaimed advance is returned in full, the contractor owes nothing and keeps what it earned.
 
-¥16,000 with an advance of ¥4,000; the first part (30 %) earns ¥1,200 of it, so ¥2,800 are asked back.
+The contract is ¥16,000 with an advance of ¥4,000. The first milestone (30%) earns ¥1,200, so ¥2,800 is reclaimed.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Whom and how often one invites, and what becomes of an invitation or an award that cannot go on."""
+"""Inviting bidders, repeating invitations, and invitations or awards that cannot proceed."""
 
 from __future__ import annotations
 

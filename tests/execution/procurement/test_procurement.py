@@ -1,4 +1,4 @@
-"""X3: quotations sealed for everybody, opened together; who belongs together; what a complaint does."""
+"""Procurement (X3): sealed quotations, simultaneous opening, linked bidders and complaints."""
 
 from __future__ import annotations
 

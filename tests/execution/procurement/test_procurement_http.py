@@ -1,4 +1,4 @@
-"""Procurement as people meet it: what they type, what they are told, what nobody else sees."""
+"""Procurement over HTTP: input, messages and confidentiality."""
 
 from __future__ import annotations
 

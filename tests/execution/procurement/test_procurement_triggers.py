@@ -1,4 +1,4 @@
-"""Plain SQL past every action cannot open, hurry, change or misaward a quotation."""
+"""Triggers stop direct SQL from opening a quotation early, changing it or awarding it wrongly."""
 
 from __future__ import annotations
 

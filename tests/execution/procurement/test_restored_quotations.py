@@ -1,4 +1,4 @@
-"""A restored back-up knows nothing of what firms sealed or took back since: they hear of it."""
+"""Bidders are notified when restoring a backup may have lost their quotations or withdrawals."""
 
 from __future__ import annotations
 

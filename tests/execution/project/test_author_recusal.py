@@ -1,4 +1,4 @@
-"""Who wrote a part of a project's proposal, or lives with an author, does not check, accept or pay."""
+"""A proposal's co-authors and their households cannot check, accept or pay for its project."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Plain SQL past every action is refused by the database: invariants 2, 8, 9 and X4–X7."""
+"""Triggers enforce invariants 2, 8 and 9 and steps X4–X7 against direct SQL."""
 
 from __future__ import annotations
 

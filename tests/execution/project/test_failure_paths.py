@@ -1,4 +1,4 @@
-"""What goes otherwise: too few quotations, upheld objections, replacement, variations, refusals, termination."""
+"""Too few quotations, upheld objections, replacement, variations, refusals and termination."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A project carried over HTTP by different people, each on their own page; what is typed is kept; statements counted."""
+"""A project's lifecycle over HTTP, with preserved input and query counts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""doctor's checks: clean after an honest life, and each corruption of the database is named."""
+"""The integrity checks pass a completed project and report each corruption."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Holidays that are entered while a firm's time runs take nothing of what it may say or offer."""
+"""Holidays added during a contractor's period to respond or quote do not shorten it."""
 
 from __future__ import annotations
 

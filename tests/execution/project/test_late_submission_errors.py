@@ -1,4 +1,4 @@
-"""Whoever comes too late is told what is so, and gets back what they wrote."""
+"""A late submission gets an accurate error and its text back."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An objection that is upheld late bears on what its own notice was about, and on nothing that came after."""
+"""An objection upheld late affects only the subject of its own notice."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One project from its birth to its closing, X1–X11, and where its money went."""
+"""One project and its money, from creation to closing (X1–X11)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who has a part in a project is not asked to answer an objection to it."""
+"""People involved in a project are not assigned objections to it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a page or a desk offers is not refused to its reader for who they are."""
+"""Pages and task lists offer only actions that the user is permitted to take."""
 
 from __future__ import annotations
 

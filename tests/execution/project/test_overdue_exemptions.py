@@ -1,4 +1,4 @@
-"""Nobody is said to be late for time in which they could not act."""
+"""Time in which someone could not act does not count towards being overdue."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every page of a project at every station, signed out and as each role; the same statements whatever the size."""
+"""Every project page at every stage and for every role, with constant query counts."""
 
 from __future__ import annotations
 

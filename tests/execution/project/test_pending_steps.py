@@ -1,4 +1,4 @@
-"""What a project waits for is met by the act that does it."""
+"""A project's open task is completed by the corresponding action."""
 
 from __future__ import annotations
 

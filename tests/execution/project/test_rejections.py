@@ -1,4 +1,4 @@
-"""By the pages' own buttons: what is sent back, refused, lowered or ended, and who hears of it."""
+"""Returning, rejecting, reducing and ending through the pages, and the resulting notifications."""
 
 from __future__ import annotations
 

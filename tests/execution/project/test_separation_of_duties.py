@@ -1,4 +1,4 @@
-"""Who took one step and holds the office of the next is not asked for it; where nobody else is, another is."""
+"""Consecutive steps are assigned to different people, with a fallback if nobody else holds the role."""
 
 from __future__ import annotations
 

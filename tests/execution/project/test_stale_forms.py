@@ -1,4 +1,4 @@
-"""A page left open decides what it showed, and not what has taken its place since."""
+"""A stale form never decides on a record that replaced the one shown."""
 
 from __future__ import annotations
 

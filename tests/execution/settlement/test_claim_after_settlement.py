@@ -1,4 +1,4 @@
-"""A firm asks for its last part only after the final account."""
+"""A contractor claims its last payment after the final account."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""X9: days late and their price are computed, the contractor has its say on the account, an end comes with a fault."""
+"""Settlement (X9): delay penalties, the contractor's response and fault on termination."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Plain SQL past every action is refused: acceptance, the final account, an early end, mending from the retention."""
+"""Triggers protect acceptance, final accounts, termination and repairs from direct SQL."""
 
 from __future__ import annotations
 

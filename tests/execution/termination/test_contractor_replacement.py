@@ -1,4 +1,7 @@
-"""X3: what a replacement leaves to each firm. ¥16,000 with an advance of ¥4,000, parts of ¥3,000 (30 %) and ¥7,000."""
+"""Each contractor's share after a replacement (X3).
+
+The contract is ¥16,000, with an advance of ¥4,000 and milestones of ¥3,000 (30%) and ¥7,000.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Over HTTP: a firm that is replaced, and a defect that another firm mends from the retention."""
+"""Replacing a contractor, and third-party repairs paid from the retention, over HTTP."""
 
 from __future__ import annotations
 

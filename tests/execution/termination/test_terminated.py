@@ -1,4 +1,4 @@
-"""Nothing goes on in a terminated project: no award, no variation, no pause."""
+"""A terminated project allows no award, variation or pause."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Another firm mends from the retention: how long its place holds, and who may not pay it."""
+"""Third-party repairs paid from the retention: how long an assignment lasts, and who may not pay."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signed notes, checkpoints and cosignatures against other people's vectors, and whatever is not exactly one."""
+"""Signed notes, checkpoints and cosignatures against published vectors and malformed input."""
 
 from __future__ import annotations
 

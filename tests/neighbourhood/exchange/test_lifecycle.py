@@ -1,4 +1,4 @@
-"""The exchange over its pages: signed, offered, needed, listed, taken on, confirmed; and every way it goes wrong."""
+"""Mutual help over HTTP: agreements, offers, needs, confirmation and failure paths."""
 
 from __future__ import annotations
 

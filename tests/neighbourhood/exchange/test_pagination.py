@@ -1,4 +1,4 @@
-"""A partner's page leads to everything it took on, and a community's to every partner."""
+"""Pagination reaches all of a partner's needs and all of a community's partners."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whose turn it is to be deputy chair: by the order of signing, the same all half-year long."""
+"""The deputy chair rotates each half-year, in order of signing."""
 
 from datetime import date
 

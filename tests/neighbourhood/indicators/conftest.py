@@ -1,4 +1,4 @@
-"""These stand on a whole played year."""
+"""Fixtures based on a complete simulated year."""
 
 from __future__ import annotations
 

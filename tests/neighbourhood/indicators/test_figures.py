@@ -1,4 +1,4 @@
-"""The figures of a played year, against sums made from its rows one by one; what the pages show of them."""
+"""A simulated year's indicators match totals computed from its rows, and appear on the pages."""
 
 from __future__ import annotations
 

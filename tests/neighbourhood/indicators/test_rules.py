@@ -1,4 +1,4 @@
-"""Figures together, and cells that nobody can work out from the others."""
+"""Aggregating indicators, and suppressing cells so that they cannot be inferred."""
 
 from __future__ import annotations
 

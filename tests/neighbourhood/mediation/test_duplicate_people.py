@@ -1,4 +1,4 @@
-"""Who was registered twice is not joined to the other at the cost of what only they can read."""
+"""Merging duplicate people must not lose access to their confidential cases."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mediation over its pages: to an agreement that is kept, and to every other end."""
+"""Mediation over HTTP, to a fulfilled agreement and to every other outcome."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Cases and questions are kept for years: however many somebody has, each is reached from their page."""
+"""Pagination reaches all of a user's mediations and legal questions."""
 
 from __future__ import annotations
 

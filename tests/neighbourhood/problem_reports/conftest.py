@@ -1,4 +1,4 @@
-"""A founded district with a duty list, a grid's own worker, and an open cycle where somebody asks for it."""
+"""A district with a duty list, a grid worker and, on request, an open cycle."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What offices and reporters press on a trouble's pages, each form as its page offers it."""
+"""The forms that a problem report's pages offer to staff and reporters."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A proposal that is carried into the next cycle is the same proposal: its pictures, its place, its matter."""
+"""A carried-over proposal keeps its photos, location and service request."""
 
 from __future__ import annotations
 

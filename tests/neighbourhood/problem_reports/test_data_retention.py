@@ -1,4 +1,4 @@
-"""Name and contact of who reported without an account are kept no longer than a resident's."""
+"""Details of reporters without an account are retained no longer than a resident's."""
 
 from __future__ import annotations
 

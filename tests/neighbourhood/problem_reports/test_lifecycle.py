@@ -1,4 +1,4 @@
-"""A small trouble from three words to the reporter's last word: the list says whose it is, the levels pass it up."""
+"""A problem report from submission through routing and escalation to the reporter's confirmation."""
 
 from __future__ import annotations
 

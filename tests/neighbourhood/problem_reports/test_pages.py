@@ -1,4 +1,4 @@
-"""The same over HTTP: with a photo and three words, with and without an account, at the counter, on the map."""
+"""Reporting problems over HTTP: with photos, with or without an account, in person and on the map."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A grid worker's round: my grid, today, answered on the spot, also without a connection."""
+"""A grid worker's daily list on a phone, including offline answers."""
 
 from __future__ import annotations
 

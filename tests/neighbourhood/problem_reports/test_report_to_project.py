@@ -1,4 +1,4 @@
-"""A streetlamp: reported, dispatched, too dear, proposed, voted, approved, judged unsolved, reported again."""
+"""A costly streetlamp report becomes an approved project, is rated unsolved and is reported again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""However many matters there are: the same statements, and a tick that passes on a thousand late ones, once each."""
+"""Query counts do not grow with service requests, and a thousand overdue ones are each escalated once."""
 
 from __future__ import annotations
 

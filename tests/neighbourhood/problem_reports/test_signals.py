@@ -1,4 +1,4 @@
-"""A signal is all that it gathered: its reporters, their neighbours, and their words."""
+"""A signal covers the reporters, neighbours and text of all the reports that it groups."""
 
 from __future__ import annotations
 

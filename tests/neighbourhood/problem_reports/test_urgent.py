@@ -1,4 +1,4 @@
-"""What cannot wait: ordered out of the urgent reserve, a day on notice, ratified or not by the next session."""
+"""Urgent projects: funding from the reserve, a one-day notice and ratification at the next session."""
 
 from __future__ import annotations
 

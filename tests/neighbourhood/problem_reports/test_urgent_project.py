@@ -1,4 +1,4 @@
-"""An urgent order was never seconded, in D1 or voted on: pages, search and open data tell it as it is."""
+"""Pages, search and open data do not claim that an urgent project was seconded, listed in D1 or voted on."""
 
 from __future__ import annotations
 

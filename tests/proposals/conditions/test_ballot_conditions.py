@@ -1,4 +1,4 @@
-"""The conditions of the ballot (P10): each guard, tried to be gone round, by act and by plain SQL."""
+"""Neither actions nor direct SQL can bypass the ballot conditions (P10)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who still lacks a signed paper hears of it again before the ballot's list is fixed."""
+"""Reminders about missing signed documents are sent before the ballot is frozen."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Risk before approval: the level follows from its aspects, a high one needs a hearing, and nothing goes round it."""
+"""The risk level follows from its aspects, and a high risk always needs a hearing."""
 
 from __future__ import annotations
 

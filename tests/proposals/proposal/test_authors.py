@@ -1,4 +1,4 @@
-"""What authors do after submitting: put their text right, and bring what only they can; nothing comes too late unsaid."""
+"""Authors correct submitted text, supply documents and are warned of deadlines."""
 
 from __future__ import annotations
 

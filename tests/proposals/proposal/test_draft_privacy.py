@@ -1,4 +1,4 @@
-"""What was never submitted is its author's, also when it was withdrawn or its time ran out."""
+"""An unsubmitted draft stays private, even once withdrawn or expired."""
 
 import re
 from dataclasses import replace

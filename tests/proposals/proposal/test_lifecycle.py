@@ -1,4 +1,4 @@
-"""From draft to deliberation, as people and the clock take the steps."""
+"""A proposal from draft to deliberation."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A second is a resident's, however often they came onto the roll; and it is offered where it is taken."""
+"""A resident seconds once, even after rejoining the roll, and is offered it only when allowed."""
 
 from __future__ import annotations
 

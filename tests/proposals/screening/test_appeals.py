@@ -1,4 +1,4 @@
-"""Appeals have clocks: a screened-out author's to the council, a refused objection's to the sub-district and district."""
+"""Deadlines for appeals against screening and against rejected objections."""
 
 from __future__ import annotations
 

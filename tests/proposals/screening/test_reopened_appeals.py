@@ -1,4 +1,4 @@
-"""A notice of proposals that gains days after its end gives them to appeals too: its cycle is there to hear them."""
+"""Extending an ended notice of proposals also extends appeals, and keeps the cycle open for them."""
 
 from __future__ import annotations
 

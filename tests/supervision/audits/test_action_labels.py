@@ -1,4 +1,4 @@
-"""Auditors read words: every act that is journalled has some."""
+"""Every audited action has a readable label."""
 
 from __future__ import annotations
 

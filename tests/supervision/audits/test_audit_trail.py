@@ -1,4 +1,4 @@
-"""Every act is found where it belongs: by a project's code, by whoever audits its community."""
+"""Audit entries can be found by project code and by the community's auditor."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who is heard on a draft, what of that becomes public, and who never reads the papers."""
+"""Responses to a draft audit report: who responds, what is published and who may read the papers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One audit from its opening to the further look, and who is turned away at each step."""
+"""An audit from opening to follow-up, with the permissions for each step."""
 
 from __future__ import annotations
 

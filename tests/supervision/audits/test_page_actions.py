@@ -1,4 +1,4 @@
-"""What an auditor presses on an audit's page beside the straight way: longer, back, given up, looked at again."""
+"""Extending, returning, abandoning and following up an audit through its page."""
 
 from __future__ import annotations
 

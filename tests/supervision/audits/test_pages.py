@@ -1,4 +1,4 @@
-"""The audit's pages: the desk, the journal, masks, and what the public reads."""
+"""Audit pages: dashboard, audit trail, masking and the public view."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is asked about one place costs the same however long another's past is: counted in SQLite's own steps."""
+"""Queries about one area, measured in SQLite steps, do not grow with another's history."""
 
 import sqlite3
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""What an audit's figures say: flags over plain rows, sizes of samples, what a sample proves."""
+"""Pure audit rules: red flags, sample sizes and conclusions from samples."""
 
 from __future__ import annotations
 

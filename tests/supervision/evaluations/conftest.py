@@ -1,4 +1,4 @@
-"""A settled project; who is asked is not drawn yet."""
+"""A settled project whose evaluators are not yet drawn."""
 
 from __future__ import annotations
 

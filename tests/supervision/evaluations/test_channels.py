@@ -1,4 +1,4 @@
-"""One answer per person over every channel, on both databases and at once; what was said has no name."""
+"""Each person gives one anonymous answer across all channels, even concurrently, on both databases."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From the frozen population to the published result: anybody can draw it again; few answers show nothing."""
+"""An evaluation from its reproducible draw to its result, which is suppressed if few answer."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Intervals against a published table, the month's number, and from when on a project counts as solved."""
+"""Confidence intervals, the monthly lottery number and the threshold for a solved problem."""
 
 from __future__ import annotations
 

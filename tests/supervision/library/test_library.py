@@ -1,4 +1,4 @@
-"""A settled project is found, priced, learned from and copied; a proposal says what it began with."""
+"""Searching, pricing, annotating and copying settled projects; a copy names its source."""
 
 from __future__ import annotations
 

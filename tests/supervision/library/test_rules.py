@@ -1,4 +1,4 @@
-"""Guidance against sums made by hand; numbers as people write them; honest where there is too little."""
+"""Price guidance, parsing of quantities, and handling of insufficient data."""
 
 from __future__ import annotations
 

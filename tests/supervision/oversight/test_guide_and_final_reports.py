@@ -1,4 +1,4 @@
-"""What supervisors confirm at the beginning and say at the end."""
+"""Supervisors' acknowledgement of their guide, and their final reports."""
 
 from __future__ import annotations
 

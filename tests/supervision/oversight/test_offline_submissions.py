@@ -1,4 +1,4 @@
-"""What a phone sends later: once for each key, refused in words it can show, never other than what was read there."""
+"""Offline submissions are idempotent, get displayable errors and must match their preview."""
 
 from __future__ import annotations
 

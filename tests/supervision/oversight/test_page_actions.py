@@ -1,4 +1,4 @@
-"""What a supervisor presses: holding a payment, sending an answer back, taking a finding back, resigning."""
+"""Holding a payment, rejecting an answer, withdrawing a finding and resigning, through the pages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages: what each reader sees first, what forms refuse and keep, who is turned away."""
+"""Supervision pages: content by role, validation, preserved input and access control."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The evidence bundle: the same bytes whoever makes it and when; it verifies; nothing in it that is not public."""
+"""Evidence bundles are reproducible, verify, and contain only public data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A bundle takes its time: whatever happens meanwhile, one that ends is one that verifies."""
+"""A completed bundle verifies, whatever changed while it was being generated."""
 
 from __future__ import annotations
 

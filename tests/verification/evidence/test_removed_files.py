@@ -1,4 +1,4 @@
-"""A file taken out of a bundle is missed, also when the manifest is written anew without it."""
+"""A file removed from a bundle is detected, even with a rewritten manifest."""
 
 from __future__ import annotations
 

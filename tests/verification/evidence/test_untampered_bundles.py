@@ -1,4 +1,4 @@
-"""A bundle that nobody touched verifies, whenever it is made and whatever was withheld by law."""
+"""An unmodified bundle verifies at any stage and after any lawful redaction."""
 
 from __future__ import annotations
 

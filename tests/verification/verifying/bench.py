@@ -1,7 +1,6 @@
-"""A log and its evidence bundle made by hand from docs/reference/evidence-bundle.md: the verifier's test bed.
+"""A log and evidence bundle built from docs/reference/evidence-bundle.md, without the application.
 
-Nothing here uses the application; what a test wants wrong it changes in the facts before they are hashed and signed
-(`edits`), or in the finished files.
+Tests inject errors into the facts before they are hashed and signed (`edits`), or into the finished files.
 """
 
 from __future__ import annotations

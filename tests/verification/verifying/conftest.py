@@ -1,4 +1,4 @@
-"""How the tests ask the verifier: its report as JSON says it."""
+"""Fixtures that run the verifier and return its JSON report."""
 
 from __future__ import annotations
 

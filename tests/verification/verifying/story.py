@@ -1,7 +1,7 @@
-"""A small cycle told to the bench: every kind of disclosure some check rests on, all of it right.
+"""A small valid cycle with every kind of disclosure that the verifier checks.
 
-A calendar with a holiday, a round with a tie that a lot decides, notices with an objection, an extension and
-releases, a project paid twice, one part withheld, one correction.
+It has a holiday, a tie decided by a draw, notices with an objection, an extension and releases, a project with two
+payments, a redaction and a correction.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""What a server, a courier or a forger could do to a log: each is caught, and named."""
+"""Tampering with a log by its server, in transit or by a forger is detected and named."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verifier out of a bundle's own folder: it needs nothing of ours installed, and never passes what it cannot check."""
+"""The verifier inside a bundle runs without the application and never passes what it cannot check."""
 
 from __future__ import annotations
 

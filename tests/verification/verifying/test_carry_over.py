@@ -1,4 +1,4 @@
-"""The account of a year is what its postings add up to, and what one year carried over another brought in: once."""
+"""Annual accounts match their postings, and each carry-over is brought forward exactly once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A year played through the pages, as its evidence bundle says it: clean, and every file of it flipped is found."""
+"""A simulated year's bundle verifies, and corruption of any of its files is detected."""
 
 from __future__ import annotations
 

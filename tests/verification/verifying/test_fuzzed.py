@@ -1,4 +1,4 @@
-"""Facts made wrong at random and signed all the same: whatever stands in them, every check ends with an answer."""
+"""No check crashes on randomly corrupted but validly signed facts."""
 
 from __future__ import annotations
 

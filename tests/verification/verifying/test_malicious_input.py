@@ -1,4 +1,4 @@
-"""Whatever somebody hands in, the answer is one clean line, in bounded memory and time, and never a pass."""
+"""Malicious input fails with a one-line error, in bounded memory and time."""
 
 from __future__ import annotations
 

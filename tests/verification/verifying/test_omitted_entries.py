@@ -1,4 +1,4 @@
-"""What an operator skips or says anew does not pass in silence."""
+"""Entries that an operator omits or restates are reported."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An auditor's own computer, Windows or a Mac: what it lacks or adds is no fault of the district, and never a pass."""
+"""Quirks of Windows and macOS are neither blamed on the district nor treated as a pass."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Each entry is right in itself and well signed; together they tell a course that the procedure does not allow."""
+"""Individually valid, signed entries are rejected if together they violate the procedure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What people read in a bundle is what the log says: forged pages and tables are refused, manifest mended or not."""
+"""Forged pages and tables in a bundle are rejected, even with a recomputed manifest."""
 
 from __future__ import annotations
 

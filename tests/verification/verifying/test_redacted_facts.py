@@ -1,4 +1,4 @@
-"""What was withheld by law cannot be checked; nothing that rests on it is called a forgery, and it hides no other."""
+"""Redacted facts are reported as uncheckable, not forged, and do not mask other forgeries."""
 
 from __future__ import annotations
 

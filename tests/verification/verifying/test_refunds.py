@@ -1,4 +1,4 @@
-"""What a project leaves goes back in proportion, and a penalty is no more than its contract says: checked again offline."""
+"""The verifier checks that refunds are proportional and penalties within the contract's cap."""
 
 from __future__ import annotations
 

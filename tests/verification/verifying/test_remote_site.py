@@ -1,4 +1,4 @@
-"""The same checks against an application's addresses (docs/reference/log-format.md), served here from the test bed on a port of its own."""
+"""Verification over HTTP (docs/reference/log-format.md), against a local test server."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Entries that a log never signed: the next log names their leaves; where it does not, that excuses nothing."""
+"""Unsigned entries are accepted only if the successor log lists their leaves."""
 
 from __future__ import annotations
 

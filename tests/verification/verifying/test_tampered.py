@@ -1,5 +1,4 @@
-"""Each check finds what it is for: one fact is made wrong before everything is hashed and signed again, so that
-nothing but that check can notice; it must be named, and nothing else."""
+"""Each check alone detects its own error, injected into one fact before hashing and signing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A right bundle passes, whole and in every form it comes in; what could not be told is said."""
+"""A valid bundle passes in every form, and the report lists what could not be checked."""
 
 from __future__ import annotations
 

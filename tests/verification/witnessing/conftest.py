@@ -1,4 +1,4 @@
-"""A small log of one's own, made with the published formats: what a witness is shown."""
+"""A small log in the published formats, for testing witnesses."""
 
 from __future__ import annotations
 

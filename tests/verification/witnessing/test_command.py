@@ -1,4 +1,4 @@
-"""`micro-projects witness`, before it looks anywhere."""
+"""Argument handling of `micro-projects witness`."""
 
 from __future__ import annotations
 

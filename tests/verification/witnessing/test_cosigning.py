@@ -1,4 +1,4 @@
-"""A witness signs what extends the head it remembers, and keeps the evidence of everything that does not."""
+"""A witness signs only extensions of its saved checkpoint, and keeps evidence of conflicts."""
 
 from __future__ import annotations
 

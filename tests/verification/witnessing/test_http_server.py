@@ -1,4 +1,4 @@
-"""A witness that logs come to answers as C2SP tlog-witness says."""
+"""The witness server follows C2SP tlog-witness."""
 
 from __future__ import annotations
 

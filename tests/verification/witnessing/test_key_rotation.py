@@ -1,4 +1,4 @@
-"""A later key counts, for a witness and for `verify`, when a trusted one signed a tree that discloses it."""
+"""Witnesses and `verify` trust a new key once a trusted key has signed a tree that discloses it."""
 
 from __future__ import annotations
 

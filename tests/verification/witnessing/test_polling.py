@@ -1,4 +1,4 @@
-"""A witness looks at a real application, leaves its cosignature there, and sees when the application shows something else."""
+"""A witness polls a real server, delivers its cosignature and detects inconsistent checkpoints."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Ballots that wait at the same moment are written together, and each voter is answered for their own alone."""
+"""Concurrent ballots are written in one batch, and each voter gets their own result."""
 
 from __future__ import annotations
 

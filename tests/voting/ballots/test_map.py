@@ -1,4 +1,4 @@
-"""The map on the ballot and on the round's page: dots under the numbers of the list, nothing that a choice shows in."""
+"""The maps on ballot and round pages match the list's numbers and reveal no choices."""
 
 from __future__ import annotations
 

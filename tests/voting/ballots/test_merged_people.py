@@ -1,4 +1,4 @@
-"""Somebody registered twice who is made one person while a round is under way keeps their one vote."""
+"""A duplicate person merged during a round keeps exactly one vote."""
 
 from __future__ import annotations
 

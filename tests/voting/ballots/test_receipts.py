@@ -1,4 +1,4 @@
-"""A receipt finds its voter's own record after counting, and nothing before; only yes or no stands in one's name."""
+"""A receipt finds its ballot only after counting; a voter's record shows only whether they voted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The ballot's pages without JavaScript: filter, compare, review, receipt; nothing lost, nothing in an address."""
+"""Voting without JavaScript: filtering, comparing and reviewing preserve choices and keep them out of URLs."""
 
 from __future__ import annotations
 

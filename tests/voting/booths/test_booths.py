@@ -1,4 +1,4 @@
-"""Booths: announced, checked in with the document in hand, a one-time code for this tablet, once and for a quarter hour."""
+"""Booths: announcement, check-in with ID, and a single-use code valid on one tablet for 15 minutes."""
 
 from __future__ import annotations
 

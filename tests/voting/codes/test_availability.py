@@ -1,4 +1,4 @@
-"""Letters before voting opens, and rounds that take none."""
+"""Voting letters before a round opens, and in rounds that do not accept them."""
 
 from __future__ import annotations
 

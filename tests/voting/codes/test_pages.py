@@ -1,4 +1,4 @@
-"""The pages of codes and booths keep their budget of questions, whatever the roll; they work in both languages."""
+"""Voting code and booth pages keep their query budgets for any roll size, in both languages."""
 
 from __future__ import annotations
 

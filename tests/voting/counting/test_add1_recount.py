@@ -1,4 +1,4 @@
-"""Counting a changed round again only where the change can matter finds what counting every start finds."""
+"""The incremental Add1 recount agrees with a full recount from every starting budget."""
 
 from __future__ import annotations
 

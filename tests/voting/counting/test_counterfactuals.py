@@ -1,4 +1,4 @@
-"""What would have funded a project: every published figure counted again, true at the value, false one step short."""
+"""Each published counterfactual funds its project when recounted, and one step less does not."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The same two figures by another program (pabumeasures.json says how they were made)."""
+"""Counterfactuals agree with another implementation; pabumeasures.json records how it was run."""
 
 from __future__ import annotations
 

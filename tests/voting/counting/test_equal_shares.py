@@ -1,4 +1,4 @@
-"""Equal shares against the plainest way of saying it, against another program, and by hand."""
+"""Equal shares agrees with a simple reference, another implementation and worked examples."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Floats never decide: rounds made to mislead them; what cannot change the winners; ties against every order."""
+"""Equal shares is exact: adversarial rounding, irrelevant changes and ties in every order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A large file is read at once; read row by row it says the same, to the note and the line."""
+"""The fast Pabulib parser agrees with the row-by-row one, including notes and line numbers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reading a published file: what is forgiven, what is noted, what is refused and on which line."""
+"""Parsing Pabulib files: tolerated deviations, warnings and errors with line numbers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing a counted round: the format's checker and one of our own find no fault, and reading gives the same back."""
+"""Exported Pabulib files pass both format checkers and parse back to the same round."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Properties of every count, against slow and obvious ways of saying the same thing."""
+"""Properties of every counting rule, against simple reference implementations."""
 
 from __future__ import annotations
 

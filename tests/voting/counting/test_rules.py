@@ -1,4 +1,4 @@
-"""What each greedy kind funds, by hand; its parameters; ties and when a lot is needed."""
+"""Worked examples of the greedy rules, their parameters and ties that need a draw."""
 
 from __future__ import annotations
 

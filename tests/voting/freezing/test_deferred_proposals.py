@@ -1,4 +1,4 @@
-"""What misses its cycle's vote can be carried on, and its author reads the true reason."""
+"""A proposal that misses the vote can be carried over, and its author sees the correct reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A large roll is noted by the act that freezes its round, and written voter by voter in short ones."""
+"""A large roll is fixed when the round is frozen, and its voters are enrolled in short transactions."""
 
 from __future__ import annotations
 

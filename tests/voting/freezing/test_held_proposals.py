@@ -1,4 +1,4 @@
-"""What a resident reads first of a proposal that an objection holds, and why it was deferred."""
+"""Pages explain that an objection holds a proposal, and why it was deferred."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""While no round stands, what is still under way is not ended with what a void round left."""
+"""Pending proposals are not ended together with those left by a void round."""
 
 from __future__ import annotations
 

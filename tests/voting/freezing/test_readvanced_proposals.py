@@ -1,4 +1,4 @@
-"""What the council advances anew goes on no ballot before its new notice is over."""
+"""A proposal advanced again cannot reach a ballot before its new notice ends."""
 
 from types import SimpleNamespace
 

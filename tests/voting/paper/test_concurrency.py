@@ -1,4 +1,4 @@
-"""Two workers, one voter or one stub, at the same instant: one hand-in, by constraint, on both databases."""
+"""Concurrent hand-ins for one voter or stub record only one, on both databases."""
 
 from __future__ import annotations
 

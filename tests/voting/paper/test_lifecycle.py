@@ -1,4 +1,4 @@
-"""Paper from the printer to the record: printed, handed out, handed in, read twice, settled, counted."""
+"""Paper ballots: printing, issuing, returning, double entry, rulings and counting."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of paper over HTTP: printed once, at the counter, typed in, settled, finished; who sees what."""
+"""The paper ballot pages and their access control."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What paper refuses, by its code; and what the database refuses whoever asks it."""
+"""Refusal codes and triggers for paper ballots."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Numbers with check digits, what is typed for a ballot, and how many sheets: pure."""
+"""Pure rules for check digits, typed ballots and print quantities."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A table of ballots: every bad line by number and reason, good ones only by a second press, hostile files refused."""
+"""Ballot uploads report each invalid row, import valid ones after confirmation and reject malicious files."""
 
 from __future__ import annotations
 

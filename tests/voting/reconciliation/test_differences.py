@@ -1,4 +1,4 @@
-"""From closing to the count: what must be equal, what a difference waits for, and when a result may not stand."""
+"""Reconciling ballots after closing: required totals, explaining differences and blocking a result."""
 
 from __future__ import annotations
 

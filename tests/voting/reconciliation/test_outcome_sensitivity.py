@@ -1,7 +1,4 @@
-"""Whether missing or surplus ballots could change a winner, against plain trying of every assignment.
-
-The trying here shares no line with the program's: ballots one by one, its own list of what a ballot may say.
-"""
+"""Whether missing or surplus ballots could change a winner, against an independent exhaustive search."""
 
 from __future__ import annotations
 

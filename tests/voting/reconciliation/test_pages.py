@@ -1,4 +1,4 @@
-"""A round's page in every state after closing, the page of reconciling, the auditor's recount: what they say and cost."""
+"""Content and query counts of the round, reconciliation and recount pages after closing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a stranger counts from the disclosed records and the frozen terms alone is what the application counted."""
+"""A recount from the published ballots and frozen rules alone matches the application's."""
 
 from __future__ import annotations
 

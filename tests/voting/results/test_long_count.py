@@ -1,4 +1,4 @@
-"""Counting and explaining can take minutes: no act waits for it, nor does the clock's other work."""
+"""A long count blocks neither user actions nor other scheduled jobs."""
 
 from __future__ import annotations
 

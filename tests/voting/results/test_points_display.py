@@ -1,4 +1,4 @@
-"""Where ballots rank or give points, whatever tells the result tells the points: by votes it would look wrong."""
+"""Results of ranked and points ballots always show points, since vote counts would mislead."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is withheld of the files of a result's notice is given out nowhere else, and by no later notice."""
+"""Redacted files of a result notice are not served elsewhere or by a later notice."""
 
 from __future__ import annotations
 

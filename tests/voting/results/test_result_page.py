@@ -1,4 +1,4 @@
-"""The result's page: the picture, the reasons, ties with both orders, from what was kept, within its budget."""
+"""The result page: chart, explanations and ties, from stored data and within its query budget."""
 
 from __future__ import annotations
 

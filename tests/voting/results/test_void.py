@@ -1,4 +1,4 @@
-"""What a void undoes and what it leaves, and what people are told of it."""
+"""The effects of voiding a round, and its notifications."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may happen to a round besides the straight way: held, too few, ties, voided, the council instead."""
+"""A round's exceptional paths: holds, low turnout, ties, voiding and a council vote instead."""
 
 from __future__ import annotations
 

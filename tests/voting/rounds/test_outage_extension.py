@@ -1,4 +1,4 @@
-"""Between a vote's old closing minute and the clock's next step, no channel says that it is over unless it is."""
+"""No channel reports a round as closed while its extension for an outage is pending."""
 
 from __future__ import annotations
 

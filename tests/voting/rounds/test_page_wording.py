@@ -1,4 +1,4 @@
-"""What the first pages say of a round is true of it: whoever resolves, whoever has a ballot, whenever it begins."""
+"""Overview pages correctly state who decides a round, who may vote and when it opens."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Last year's vote stays in sight when the next cycle opens; and is called what it is."""
+"""Last year's vote stays visible and correctly labelled when the next cycle opens."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The auditor's public sample: drawn over every mark by a number nobody chose; asked only whether, published only how many."""
+"""The auditor's random sample covers all voters, asks only whether they voted and publishes only totals."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What each rule would have funded: never of a round under way, nothing kept, exact, and in words."""
+"""Rule comparisons are exact, explained, never stored and unavailable for running rounds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Key keepers: three shares on paper, none on the server, two of them open; nobody else, and not before closing."""
+"""Key trustees hold three paper shares, and the server none. Any two can decrypt, but only after closing."""
 
 from __future__ import annotations
 

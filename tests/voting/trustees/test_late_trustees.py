@@ -1,4 +1,4 @@
-"""While a round waits for its keepers, nothing names the closing that is put off."""
+"""While a round waits for its trustees, its postponed closing time is not shown."""
 
 from __future__ import annotations
 

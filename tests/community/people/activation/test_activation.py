@@ -1,4 +1,4 @@
-"""People get into their account with a slip, good once, and choose their own password."""
+"""Activating an account with a single-use slip and choosing a password."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whose account somebody may open is asked alike by every page that offers it and every act that does it."""
+"""All pages and actions agree on who may activate whose account."""
 
 from __future__ import annotations
 

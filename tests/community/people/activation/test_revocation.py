@@ -1,4 +1,4 @@
-"""A code serves only while what it was given for holds."""
+"""An activation code is revoked when the reason for issuing it ends."""
 
 from __future__ import annotations
 

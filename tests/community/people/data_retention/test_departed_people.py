@@ -1,4 +1,4 @@
-"""Who died or left is let go: somebody can close their account, and some years after their name is gone."""
+"""Accounts of people who died or left can be closed, and their names are erased years later."""
 
 from __future__ import annotations
 

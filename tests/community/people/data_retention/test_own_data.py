@@ -1,4 +1,4 @@
-"""One's own data is seen, taken along and taken away by oneself; what nobody needs any more goes by itself."""
+"""Viewing, exporting and erasing one's own data, and automatic deletion of expired data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""However many may wait for a community's counter, a worker finds each."""
+"""A worker can find every pending request, however many there are."""
 
 from __future__ import annotations
 

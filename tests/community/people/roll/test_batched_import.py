@@ -1,4 +1,4 @@
-"""A large roll is written ahead by short acts: nobody is on it before all of it is written, whatever happens."""
+"""A large roll is imported in short transactions and takes effect atomically."""
 
 from __future__ import annotations
 

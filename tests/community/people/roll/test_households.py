@@ -1,4 +1,4 @@
-"""One home is one household, however it is written; two homes are two, or the preview says that it doubts."""
+"""Households are matched across spellings, and the preview flags doubtful cases."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Telephone and identity number lead into an account: only who may open it writes those of somebody in office."""
+"""Only someone who may activate a role holder's account may change their phone or identity number."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What waits for a confirmation is gone after an hour, whether or not anybody brings something else."""
+"""Unconfirmed import files are deleted after an hour."""
 
 from __future__ import annotations
 

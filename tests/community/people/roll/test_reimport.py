@@ -1,4 +1,4 @@
-"""A roll brought again: who is new, gone, moved and changed, and just that is done, in one act."""
+"""Reimporting a roll applies exactly its additions, removals, moves and changes, atomically."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One resident at the counter: found half typed, put on the roll, mended; look-alikes are told apart."""
+"""Finding, adding and correcting a single resident, and distinguishing similar ones."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The roll: a file put in whole or not at all, every bad line named; taken off with a reason; checked by oneself."""
+"""The roll: atomic import with row errors, removal with a reason, and checking one's own entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An office whose holder came without the second step grants nothing, and forbids as much as ever."""
+"""Without two-step verification, a role grants no permissions but its restrictions still apply."""
 
 from __future__ import annotations
 

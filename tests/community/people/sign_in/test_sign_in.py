@@ -1,4 +1,4 @@
-"""Signing in: the right words, a wait instead of a lock-out, and older sign-ins ending with the password."""
+"""Sign-in messages, throttling instead of lock-out, and ending sessions when the password changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signing in with a city-wide identity: a real provider on loopback, which the test starts itself."""
+"""Single sign-on against a loopback identity provider."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A code as well as the password: for who wants it, and in production for every office."""
+"""Two-step verification is optional, but required for staff in production."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Members say that they cannot come; the chair sees it, and moves the session with its papers."""
+"""Members send apologies, and the chair can reschedule the session with its papers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The standing committee: set by the council only, kept to its limits, reporting by itself; the database too."""
+"""The standing committee: appointment by the council, limits, automatic reports and triggers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Calling a session: its order, what may be left out, supplements, papers as called; residents who require one."""
+"""Convening a session: agenda order, omissions, additions, papers and residents' petitions."""
 
 from __future__ import annotations
 

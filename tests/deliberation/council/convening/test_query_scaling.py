@@ -1,4 +1,4 @@
-"""Everybody else waits while a session is called or a list is put on notice: neither asks more the longer it is."""
+"""Convening a session and posting a list hold the write lock, so their query counts must be constant."""
 
 from __future__ import annotations
 

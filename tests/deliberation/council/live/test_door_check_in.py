@@ -1,4 +1,4 @@
-"""The code at the door: it changes, it ends, it is one's own; and the page that a scan opens."""
+"""The rotating check-in code, its expiry, and the page that scanning it opens."""
 
 from __future__ import annotations
 

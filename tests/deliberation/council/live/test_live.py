@@ -1,4 +1,4 @@
-"""A running session as people watch it: its state, its light, its polling, who is present, what follows by itself."""
+"""A session's live view: state, quorum indicator, polling, attendance and automatic steps."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Minutes as prose: a session with everything that can happen, told word for word; each kind of event has its sentence."""
+"""The exact text of the minutes for every kind of event."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What members move beside a main motion: to table, amendments, dividing, recusals upon a challenge."""
+"""Subsidiary motions: tabling, amending, dividing and recusal challenges."""
 
 from __future__ import annotations
 

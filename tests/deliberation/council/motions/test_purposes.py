@@ -1,4 +1,4 @@
-"""Whatever a motion can be for has its words, and its place in the published schemas."""
+"""Every motion purpose has a label and appears in the published schemas."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Open votes and roll calls: who is called, what is final, what the database refuses whoever asks it."""
+"""Open and roll-call votes: calling order, finality and triggers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Residents who come to listen: first come first seated, a waiting list, cancelling; the last seat under a race."""
+"""Observer seats: order of registration, waiting list, cancellation and a race for the last seat."""
 
 from __future__ import annotations
 

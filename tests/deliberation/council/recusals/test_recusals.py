@@ -1,4 +1,4 @@
-"""Standing aside: found by household, kin, firm, distance; challenged in writing; the base follows; the database."""
+"""Recusal by household, kinship, company or distance; challenges; the effect on the quorum; triggers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Seats, terms, vacancies, by-elections, declared interests: each guard, the clock, and the database by itself."""
+"""Seats, terms, vacancies, by-elections and declared interests: rules, scheduled jobs and triggers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The council changes while it is at work: before a session, during it, before its minutes are signed."""
+"""Membership changes before a session, during it and before its minutes are signed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where terms meet: two seats, two ways to fill one, a day that is past, the days between two members."""
+"""Edge cases of terms: two seats, competing appointments, past dates and gaps."""
 
 from __future__ import annotations
 

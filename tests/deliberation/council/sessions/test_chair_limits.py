@@ -1,4 +1,4 @@
-"""What somebody who chairs cannot do alone: stop, cut short or thin out a vote, or divide another's motion."""
+"""The chair alone cannot stop, shorten or exclude members from a vote, or divide another's motion."""
 
 from __future__ import annotations
 

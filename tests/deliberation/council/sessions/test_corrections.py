@@ -1,4 +1,4 @@
-"""What the chair notes in a meeting is quick, and can be mended until it counts."""
+"""The chair can correct entries in a session until they take effect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What does not go as planned, button by button: cancelled, withdrawn, put off, adjourned, passed on, void."""
+"""Cancelling, withdrawing, postponing, adjourning, referring and voiding, through the pages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a session refuses, and how it ends: quorum, recusal, roll call, minutes' deadlines."""
+"""Session rules: quorum, recusal, roll calls, closing and deadlines for minutes."""
 
 from __future__ import annotations
 

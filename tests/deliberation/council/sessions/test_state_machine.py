@@ -1,9 +1,10 @@
-"""Random sessions with every motion and form of vote; an independent book-keeping must agree (invariant 7).
+"""Random sessions with every motion and form of vote agree with an independent model (invariant 7).
 
-The book is kept from the procedure's words alone: base = members − those who stand aside (and − the one whose recusal is
-voted), quorum ⌈⅔⌉ of it, more than half of those present and entitled, amendments first, a tie lost. At every step what
-is kept agrees with the book, doctor finds nothing, and what is seen is what is kept.
-Longer: `COUNCIL_SESSIONS=70x35` (sessions × steps), with `--hypothesis-seed`.
+The model follows the written procedure: the base is the members less those recused and anyone whose recusal is being
+voted on; the quorum is ⌈⅔⌉ of it; a motion needs more than half of those present and entitled; amendments come first;
+a tie loses. After each step, the database matches the model and the live view, and `doctor` finds nothing.
+
+For a longer run, set `COUNCIL_SESSIONS=70x35` (sessions × steps) and `--hypothesis-seed`.
 """
 
 from __future__ import annotations

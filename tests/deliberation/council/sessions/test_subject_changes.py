@@ -1,4 +1,4 @@
-"""What an item is about changes while it is open: the session goes on, and nobody undoes a vote by it."""
+"""A change to an open item's subject neither blocks the session nor undoes a vote."""
 
 from __future__ import annotations
 

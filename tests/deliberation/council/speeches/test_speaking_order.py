@@ -1,4 +1,4 @@
-"""Who speaks next, as a rule: the whole order against the procedure's words."""
+"""The speaking order follows the written procedure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Asking for the floor, giving it in order, a point of order, what ends by itself; and what the database refuses."""
+"""Requesting and granting the floor, points of order, automatic endings and triggers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The demo's year on the auditor's desk: what was planted in it is named, and no honest project beside it."""
+"""The auditor's dashboard flags the demo's planted cases and no honest project."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The money's red flags: each figure counted again from its definition alone, and planted frauds among honest works."""
+"""Financial red flags match independent calculations and find planted frauds."""
 
 from __future__ import annotations
 

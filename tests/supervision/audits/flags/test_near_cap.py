@@ -1,4 +1,4 @@
-"""One work as several: only proposals that stand beside each other."""
+"""Only neighbouring proposals are flagged as a split project."""
 
 from __future__ import annotations
 

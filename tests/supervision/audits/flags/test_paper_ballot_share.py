@@ -1,4 +1,4 @@
-"""The share of paper is a sign only where voters had the choice."""
+"""A high share of paper ballots is flagged only if voters had another channel."""
 
 from __future__ import annotations
 

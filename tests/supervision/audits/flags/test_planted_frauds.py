@@ -1,4 +1,4 @@
-"""Frauds that every rule lets through, done by real acts: the auditor's desk names them, and nothing honest beside them."""
+"""The auditor's dashboard flags frauds committed through real actions, and nothing honest."""
 
 from __future__ import annotations
 

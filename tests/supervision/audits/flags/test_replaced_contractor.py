@@ -1,4 +1,4 @@
-"""Red flags where another firm took over: each figure is held against what it belongs to."""
+"""After a replacement, red flags compare each figure with the right contract."""
 
 from __future__ import annotations
 

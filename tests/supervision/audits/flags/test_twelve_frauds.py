@@ -1,4 +1,4 @@
-"""Twelve frauds that every rule lets through, in a year of honest works: how many the desk names, and whom else."""
+"""Detections and false alarms for twelve frauds among a year of honest projects."""
 
 from __future__ import annotations
 

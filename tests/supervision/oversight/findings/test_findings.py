@@ -1,4 +1,4 @@
-"""Findings: raised, answered in writing by others, looked at again; holds on payments and their end (X7)."""
+"""Raising, answering and reviewing findings, and placing and lifting payment holds (X7)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever raised a finding has left: somebody else is told, looks at the answer, and is named in public."""
+"""If a finding's author has left, a publicly named successor reviews the answer."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who may not supervise a project is neither drawn for it nor asked to."""
+"""People with a conflict of interest are neither invited nor drawn as supervisors."""
 
 from __future__ import annotations
 

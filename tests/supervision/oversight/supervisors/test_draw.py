@@ -1,4 +1,4 @@
-"""X2: who may supervise, the public lot, seats and reserves, replacement."""
+"""Drawing supervisors (X2): eligibility, seats, reserves and replacement."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pure rules: who fills the lot, who is seated, who gives way to whom."""
+"""Pure rules for the draw's population, seating and precedence."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Load, grid and household: whom the lot's order alone would seat, and whom the rules do (X2)."""
+"""Workload, grid and household rules adjust the drawn order of supervisors (X2)."""
 
 from __future__ import annotations
 

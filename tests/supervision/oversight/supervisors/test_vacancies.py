@@ -1,4 +1,4 @@
-"""A seat is never left empty unseen, and nobody loses theirs for a silence that was not theirs."""
+"""Vacancies are always reported, and supervisors are not removed for inactivity beyond their control."""
 
 from __future__ import annotations
 
