@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 from itertools import cycle
+from typing import Any
 
 from micro_projects.community.people.models import Account
 from micro_projects.demo import meeting, proposing
 from micro_projects.demo.old_signatures import accept_single_claim
-from micro_projects.demo.pictures import illustrate
+from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
@@ -20,6 +21,8 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
+CLERK = "worker1"
+"""Who enters the documents of a provider without an account."""
 FIRMS = {
     "contractor1": (
         "青禾安居工程有限公司",
@@ -263,9 +266,21 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
         stage.step("X7", f"拨付 {amount}，三人经手", page)
 
 
+def _submit_as_provider(
+    stage: Stage, login: str, path: str, action: str = "", /, files: Any = None, **fields: str
+) -> None:
+    """Submit a provider's form, with its signed document if `login` is staff who enter it from paper."""
+    page = stage.by(login).get(path)
+    if any("paper" in form.offered for form in page.forms):
+        files = {**(files or {}), "paper": ("signed.jpg", picture(path, 90), "image/jpeg")}
+    stage.by(login).send(page, action, files, **fields)
+
+
 def request_payment(stage: Stage, work: Work, what: str, amount: Money, invoice: str) -> None:
     """Demo step: request a payment as the contractor, with this invoice number."""
-    stage.by(work.contractor).submit(
+    _submit_as_provider(
+        stage,
+        work.contractor,
         f"/projects/{work.code}/payments/new",
         what=what,
         amount=amount.plain(),
@@ -286,19 +301,20 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
 def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
     """Demo step: deliver a milestone with its evidence as the contractor."""
     path = f"/projects/{work.code}/milestones/{number}"
-    stage.by(work.contractor).submit(
+    login = "worker2" if work.contractor == CLERK else work.contractor  # the clerk will verify it
+    stage.by(login).submit(
         f"{path}/files",
         files={
             "file": ("site.jpg", illustrate(work.title, "work" if number == 1 else "after"), "image/jpeg")
         },
         alt=f"{work.title}第{number}个节点完成后的现场",
     )
-    page, line = stage.by(work.contractor).get(f"{path}/deliver"), {}
+    page, line = stage.by(login).get(f"{path}/deliver"), {}
     if "lines-0-title" in page.form("/deliver").offered:  # a service or goods
         today = stage.clock.at.astimezone(ZONE).date().isoformat()
         line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
     text = "按合同完成，记录附后。" if line else "按图施工完成，材料合格证附后。"
-    stage.by(work.contractor).send(page, "/deliver", text=text, **line)
+    _submit_as_provider(stage, login, page.path, "/deliver", text=text, **line)
 
 
 def inspect_milestone(stage: Stage, work: Work, number: int) -> None:
@@ -394,7 +410,9 @@ def inspect_items(stage: Stage, work: Work, *, fault: bool) -> None:
 
 def rectify_item(stage: Stage, work: Work, item_url: str) -> None:
     """Demo step: rectify a failed acceptance item as the contractor."""
-    stage.by(work.contractor).submit(
+    _submit_as_provider(
+        stage,
+        work.contractor,
         f"{item_url}/mend",
         "/mend",
         files={"photo": ("mended.jpg", illustrate(work.title, "after"), "image/jpeg")},
@@ -420,10 +438,14 @@ def request_acceptance(stage: Stage, work: Work) -> None:
     """Demo step: request acceptance as the contractor, with before and after photos."""
     page = stage.by(work.contractor).get(f"/projects/{work.code}/acceptance/request")
     if "asked" in page.form("/request").offered:  # a service
-        stage.by(work.contractor).send(page, text="约定的场次都已完成。", asked="20", satisfied="19")
+        _submit_as_provider(
+            stage, work.contractor, page.path, text="约定的场次都已完成。", asked="20", satisfied="19"
+        )
         return
-    stage.by(work.contractor).send(
-        page,
+    _submit_as_provider(
+        stage,
+        work.contractor,
+        page.path,
         files={
             "before": ("before.jpg", illustrate(work.title, "before"), "image/jpeg"),
             "after": ("after.jpg", illustrate(work.title, "after"), "image/jpeg"),
@@ -437,7 +459,7 @@ def request_acceptance(stage: Stage, work: Work) -> None:
 def settle(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: agree and settle each project's final account (X9)."""
     for work in works:
-        stage.by(work.contractor).submit(f"/projects/{work.code}/account/agree", "/agree")
+        _submit_as_provider(stage, work.contractor, f"/projects/{work.code}/account/agree", "/agree")
         page = stage.by("finance").submit(
             f"/projects/{work.code}/settle", text="按合同和核实工程量决算，无争议。"
         )

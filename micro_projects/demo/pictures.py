@@ -18,7 +18,7 @@ SCENES: dict[str, Scene] = {
     "花园 椅": scenes.draw_garden,
     "车库": scenes.draw_garage,
     "人行道 路面": scenes.draw_pavement,
-    "楼道": scenes.draw_stairs,
+    "楼道 台阶": scenes.draw_stairs,
     "充电": scenes.draw_charging_shed,
     "图书 绘本": scenes.draw_library,
     "食堂 茶话会": scenes.draw_table,

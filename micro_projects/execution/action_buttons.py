@@ -186,10 +186,15 @@ def _list_officer_buttons(context: ButtonContext, by: Actor, now: datetime, can:
 
 
 def _list_invite_buttons(context: ButtonContext) -> list[ActionButton]:
-    """Return the action to add a provider to the register, until the project has one."""
+    """Return the actions to add a provider and to record an award made elsewhere, until there is an award."""
     if context.whole.project.state not in ("funded", "procuring") or context.whole.award:
         return []
-    return [ActionButton(_("邀请承接单位"), url_for("projects.invite_provider"), optional=True)]
+    buttons = [ActionButton(_("邀请承接单位"), url_for("projects.invite_provider"), optional=True)]
+    invitation = context.whole.procurement
+    if context.variation is None and (invitation is None or invitation.opened_at):
+        url = _build_project_url(context, "record_external_award")
+        buttons.append(ActionButton(_("登记系统外的采购结果"), url, optional=True, apart=True))
+    return buttons
 
 
 def _build_start_button(context: ButtonContext) -> ActionButton:
@@ -276,7 +281,9 @@ def _list_purchase_buttons(context: ButtonContext, by: Actor, now: datetime, can
                 _("登记完成情况并报销"), _build_project_url(context, "record_purchase"), blocked, apart=True
             ),
             ActionButton(
-                _("预告活动或到货日期"), _build_project_url(context, "announce_date"), optional=True
+                _("预告维修日期") if project.small_repair else _("预告活动或到货日期"),
+                _build_project_url(context, "announce_date"),
+                optional=True,
             ),
         ]
     if not project.purchase:

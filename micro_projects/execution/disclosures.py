@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.contractors.rules import GROUNDS
+from micro_projects.execution.external_awards.rules import SOURCES
 from micro_projects.execution.imported import disclosures as imported_disclosures
 from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
@@ -99,6 +100,12 @@ KINDS = (
         N_("报价开启"),
         N_("报价一起开启时公开每家的报价、回执和单位之间的关联。"),
         "project.open_quotations",
+    ),
+    DisclosureKind(
+        "project.awarded_elsewhere",
+        N_("系统外采购"),
+        N_("登记系统外的采购结果时，公开方式、各家的报价和采购记录的校验值。"),
+        "project.award",
     ),
     DisclosureKind(
         "project.quotations_void",
@@ -234,7 +241,7 @@ KINDS = (
 CODES = termination_disclosures.CODES | {
     **imported_disclosures.CODES,
     "holder": HOLDERS,
-    "method": {"single": N_("一家报价"), "several": N_("多家报价"), **METHODS},
+    "method": {"single": N_("一家报价"), "several": N_("多家报价"), **METHODS, **SOURCES},
     "money.cause": SENT_BACK,
     "money.kind": PAYMENT_KINDS,
     "notice.state": MILESTONE_STATES,

@@ -13,6 +13,7 @@ from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.disclosure import integrity as disclosure_integrity
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.external_awards.integrity import check_external_awards
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.imported.integrity import check_opening_balances
@@ -300,6 +301,7 @@ CHECKS = (
     work,
     waits,
     check_purchases,
+    check_external_awards,
     check_opening_balances,
     *termination_integrity.CHECKS,
 )

@@ -155,7 +155,7 @@ def _build_acceptance_checklist(page: ProjectPage) -> Document:
     recipients = {"works": [_("管养单位")], "goods": [_("保管人")], "service": []}[project.paperwork]
     items = [
         _(item.text)
-        for item in acceptance_rules.build_checklist(project.kind, titles, by_kind=project.by_kind)
+        for item in acceptance_rules.build_checklist(project.checklist_kind, titles, by_kind=project.by_kind)
     ]
     columns = [
         (_("序号"), "text"),

@@ -13,7 +13,7 @@ from micro_projects.kernel.tasks import TaskItem
 
 TITLES = {
     "procure": N_("项目“%(project)s”：邀请报价"),
-    "purchase": N_("项目“%(project)s”：购买或自办，办完登记报销"),
+    "purchase": N_("项目“%(project)s”：购买、自办或请人维修，办完登记报销"),
     "claim_receipts": N_("项目“%(project)s”：更正票据，重新报销"),
     "open": N_("项目“%(project)s”：开启报价"),
     "award": N_("项目“%(project)s”：确定中选单位"),

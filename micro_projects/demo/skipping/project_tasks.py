@@ -37,8 +37,12 @@ def _load_work(community: Community, project: Project) -> Work:
     serving = oversight_queries.serving(project.id) - community.visitor_ids
     work.supervisors = [community.get_login(person_id) for person_id in sorted(serving)]
     if award := award_queries.award(project.id):
-        work.contractor = community.get_login(award_queries.get_representative_id(award.contractor_id))
+        work.contractor = (
+            community.get_login(award_queries.get_representative_id(award.contractor_id)) or executing.CLERK
+        )
         work.contract = award.amount
+    elif project.purchase and (contract := project_queries.contract(project.id)):
+        work.contractor = community.get_login(contract.by_id)
     return work
 
 

@@ -22,6 +22,7 @@ LABELS = {
     "struck": N_("冲销的是第几号分录"),
     "variations": N_("变更"),
     "attendance": N_("参加人数"),
+    "awarded_on": N_("中选日期"),
     "claimant": N_("报销人"),
     "clerk": N_("代录人"),
     "delivered_on": N_("日期"),

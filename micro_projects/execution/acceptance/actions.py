@@ -119,7 +119,9 @@ def _create_checklist(project: Project, acceptance: Acceptance, now: datetime) -
     contract = parties.contract_in_force(project)
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
     checklist_actions.add_items(
-        acceptance, acceptance_rules.build_checklist(project.kind, titles, by_kind=project.by_kind), now
+        acceptance,
+        acceptance_rules.build_checklist(project.checklist_kind, titles, by_kind=project.by_kind),
+        now,
     )
 
 

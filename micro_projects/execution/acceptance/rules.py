@@ -28,9 +28,10 @@ AS_VOTED = N_("做成的和居民表决通过的内容一致")
 ATTENDED = CheckDefinition(N_("场次、人数和照片属实"), pictured=False)
 FEEDBACK = CheckDefinition(N_("问过参加的居民，反馈属实"), pictured=False)
 COUNTED = CheckDefinition(N_("当面点过，数量、规格和登记的一致"))
+REPAIRED = CheckDefinition(N_("确实修好了，现场和维修后的照片一致"))
 RECEIPTS = N_("票据和实际花费相符")
 """The title of a small purchase's only milestone."""
-ALWAYS = (EVERY[0].text, AS_VOTED, ATTENDED.text, FEEDBACK.text, COUNTED.text, RECEIPTS)
+ALWAYS = (EVERY[0].text, AS_VOTED, ATTENDED.text, FEEDBACK.text, COUNTED.text, REPAIRED.text, RECEIPTS)
 """Items that cannot be marked not applicable, so a co-signed checklist has at least one passed item."""
 CLEARED = CheckDefinition(N_("现场已清理，没有遗留的材料和垃圾"))
 PAPERS = CheckDefinition(N_("使用说明、保修卡等资料已移交"), pictured=False)
@@ -52,6 +53,7 @@ OF_KIND = {
 OWN_LISTS = {
     "service": (CheckDefinition(EVERY[0].text, pictured=False), ATTENDED, FEEDBACK),
     "goods": (EVERY[0], COUNTED, CheckDefinition(N_("每一件都试过，能用")), PAPERS),
+    "repair": (EVERY[0], REPAIRED, EVERY[1], CLEARED),
 }
 """The items that replace `EVERY` and `OF_KIND` under rules by kind."""
 OBJECTION = N_("异议成立的事项")

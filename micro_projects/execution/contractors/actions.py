@@ -49,7 +49,8 @@ def store_details(firm: Contractor, said: Registration, now: datetime) -> None:
     if said.credit_code.startswith(rules.SOCIAL_PREFIX):
         firm.kind = "social"
     firm.name, firm.credit_code, firm.owner = said.name, said.credit_code, said.owner
-    firm.address, firm.phone = said.address, said.phone
+    # An individual's are personal data: only their hashes are kept.
+    firm.address, firm.phone = ("", "") if firm.kind == "individual" else (said.address, said.phone)
     firm.holders = queries.sealed_holders(firm.person_id, said.holders)
     db.session.add(firm)
     db.session.flush()

@@ -10,7 +10,12 @@ from micro_projects.kernel.refusal import N_
 
 _CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 """Characters of a unified social credit code (GB 32100-2015): digits and capitals except I, O, S, V, Z."""
-KINDS = {"company": N_("企业或个体户"), "social": N_("社会组织"), "staff": N_("社区工作者（凭票报销）")}
+KINDS = {
+    "company": N_("企业或个体户"),
+    "social": N_("社会组织"),
+    "individual": N_("个人（如维修师傅）"),
+    "staff": N_("社区工作者（凭票报销）"),
+}
 SOCIAL_PREFIX = "5"
 """Credit codes issued by the civil affairs authorities, which register social organisations, start with this."""
 STAFF_PREFIX, LOCAL_PREFIX = "STAFF-", "LOCAL-"
@@ -49,12 +54,13 @@ class Registration:
 
     def marked(self) -> list[tuple[str, str]]:
         """Return the (kind, value) pairs used to detect related parties: address, phone and people's names."""
-        people = {self.owner, *self.holders} - {""}  # Older registrations have no owner.
-        return [
+        people = {self.owner, *self.holders}
+        details = [
             ("address", self.address),
             ("phone", self.phone),
             *(("name", name) for name in sorted(people)),
         ]
+        return [(kind, value) for kind, value in details if value]  # two blanks are not a link
 
 
 @dataclass(frozen=True, slots=True)

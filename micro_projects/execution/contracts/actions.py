@@ -151,7 +151,10 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[PlannedMileston
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))
     in_time = rules.in_time(
-        terms.starts_on, terms.ends_on, [part.due_on for part in parts], one_day=project.paperwork != "works"
+        terms.starts_on,
+        terms.ends_on,
+        [part.due_on for part in parts],
+        one_day=project.paperwork != "works" or project.small_repair,
     )
     require(in_time, refusals.WRONG_DATES)
     limit = ruleset.share(ruleset.advance, terms.amount)

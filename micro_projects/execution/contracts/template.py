@@ -82,9 +82,10 @@ SHORT_DAYS = 14
 def draft_short(
     kind: str, number: str, amount: Money, days: int, today: date
 ) -> tuple[Terms, list[PlannedMilestone]]:
-    """Return default terms and one milestone for a short service or delivery that starts tomorrow."""
+    """Return default terms and one milestone for a short service, delivery or repair that starts tomorrow."""
     starts, ends = today + timedelta(days=1), today + timedelta(days=max(days, 1))
-    part = PlannedMilestone(N_("全部完成"), TEMPLATES[kind].steps[0].evidence, 100, amount, ends)
+    evidence = N_("维修前后的照片") if kind == "works" else TEMPLATES[kind].steps[0].evidence
+    part = PlannedMilestone(N_("全部完成"), evidence, 100, amount, ends)
     return Terms(number, amount, ZERO, today, starts, ends), [part]
 
 

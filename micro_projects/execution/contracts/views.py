@@ -18,6 +18,7 @@ from micro_projects.execution.project.actions import get_contract_rules
 from micro_projects.execution.project.form_handling import handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.services_and_goods.rules import is_small_repair
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -62,7 +63,8 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
     max_advance, days = ruleset.share(ruleset.advance, basis.award.amount), basis.quotation.days or 0
     draft = template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
-    if project.paperwork != "works" and days <= template.SHORT_DAYS:
+    is_repair = is_small_repair(project.paperwork, max(project.approved, basis.award.amount), ruleset)
+    if is_repair or (project.paperwork != "works" and days <= template.SHORT_DAYS):
         draft = template.draft_short(project.kind, number, basis.award.amount, days, today)
     form = ContractForm.drafted(*draft).with_room()
     if project.paperwork != "works":

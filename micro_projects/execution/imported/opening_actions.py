@@ -23,6 +23,7 @@ from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.services_and_goods.rules import is_small_repair
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -111,6 +112,7 @@ def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Projec
         cap=max(approved, cycle.pack.cap(row.kind)),
         simplified=cycle.pack.is_small(approved),
         by_kind=cycle.pack.by_kind,
+        small_repair=is_small_repair(row.kind, approved, cycle.pack),
         born_at=now,
         state=MACHINE.start,
         state_since=now,

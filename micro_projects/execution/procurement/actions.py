@@ -91,7 +91,7 @@ def reinvite(
     task_actions.complete_task(project, "award", now)
     carried_documents = {document.what: document.file.id for document in list_reusable_documents(previous)}
     return _create_invitation(
-        by, project, text, opens_at, _next_attempt(previous), now, {**carried_documents, **(papers or {})}
+        by, project, text, opens_at, get_next_attempt(previous), now, {**carried_documents, **(papers or {})}
     )
 
 
@@ -106,7 +106,7 @@ def may_reinvite(before: Procurement | None) -> bool:
     return _is_disregarded(before) or rescoped_since(before) or was_quoting_period_cut_short(before)
 
 
-def _next_attempt(previous: Procurement | None) -> int:
+def get_next_attempt(previous: Procurement | None) -> int:
     """Return the attempt number, 1 or 2, of the invitation to quote that follows `previous`."""
     if previous is None or _is_disregarded(previous):
         return 1
@@ -117,7 +117,7 @@ def was_quoting_period_cut_short(invitation: Procurement) -> bool:
     """Return whether holidays added later left bidders too few working days; the attempt then does not count."""
     project = queries.by_id(invitation.project_id)
     earliest_opening = place_queries.due_after(invitation.invited_at, get_ruleset(project).quote_days)
-    return invitation.method == "several" and invitation.opens_at < earliest_opening
+    return not invitation.source and invitation.method == "several" and invitation.opens_at < earliest_opening
 
 
 def _is_disregarded(invitation: Procurement) -> bool:

@@ -11,6 +11,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.external_awards.rules import OWN_PROCEDURE
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
@@ -39,6 +40,10 @@ from micro_projects.web.i18n.messages import build_message
 
 AWARD = N_(
     "项目%(code)s“%(title)s”拟由%(firm)s承接，报价%(amount)s。任何供应商或受影响的人都可以在公示期内提出异议。"
+)
+AWARD_ELSEWHERE = N_(
+    "项目%(code)s“%(title)s”拟由%(firm)s承接，报价%(amount)s。采购在系统外进行，报价未经本系统密封。"
+    "任何供应商或受影响的人都可以在公示期内提出异议。"
 )
 CANCELLED = N_("项目%(code)s“%(title)s”的中选结果已取消，将重新确定承接单位。")
 CANCELLED_FOR_GOOD = N_("项目%(code)s“%(title)s”的中选结果已取消。项目已经终止，不再确定承接单位。")
@@ -78,7 +83,9 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
         refusals.ASKED_ALONE,
     )
     is_lowest = amount == quotations[0][0].amount
-    needs_reason = rules.reason_needed(invitation.method, independent_count, invitation.need, is_lowest)
+    # Bidders compared elsewhere did compete, even if one quotation would have been enough.
+    method = "several" if invitation.source and independent_count > 1 else invitation.method
+    needs_reason = rules.reason_needed(method, independent_count, invitation.need, is_lowest)
     require(not needs_reason or reason.strip(), refusals.REASON_NEEDED)
     new_award = _store_award(by, project, quotation, amount, reason, now)
     task_actions.complete_task(project, "award", now)
@@ -103,7 +110,13 @@ def _require_enough_quotations(
     )
     enough = rules.has_enough_quotations(independent_count, invitation.need, invitation.attempt)
     refusal = refusals.TOO_FEW if independent_count == len(quotations) else refusals.TOO_FEW_TIED
-    require(enough, refusal, have=independent_count, need=invitation.need, came=len(quotations))
+    require(
+        enough or invitation.source in OWN_PROCEDURE,
+        refusal,
+        have=independent_count,
+        need=invitation.need,
+        came=len(quotations),
+    )
     return independent_count
 
 
@@ -142,13 +155,19 @@ def _post_award_notice(
     """Post the award notice E1, listing related bidders, optionally as a correction of an earlier one."""
     bidders = [contractor for _, contractor in quotations]
     contractor = next(bidder for bidder in bidders if bidder.id == current_award.contractor_id)
+    source = db.session.get_one(Procurement, quotations[0][0].procurement_id).source
     message = build_message(
-        AWARD, code=project.code, title=project.title, firm=contractor.name, amount=current_award.amount
+        AWARD_ELSEWHERE if source else AWARD,
+        code=project.code,
+        title=project.title,
+        firm=contractor.name,
+        amount=current_award.amount,
     )
     facts = {
         "contractor": {"credit_code": contractor.credit_code, "name": contractor.name},
         "fen": current_award.amount.fen,
         "independent": procurement_rules.independent([bidder.id for bidder in bidders], ties),
+        **({"method": source} if source else {}),
         "quotations": len(quotations),
         "reason": current_award.reason_told if corrects else current_award.reason,
         "tied": tie_facts(ties, bidders),

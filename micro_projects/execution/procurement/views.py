@@ -117,6 +117,8 @@ def _build_invitation_form(project: Project) -> Invite:
     proposal.
     """
     previous, ruleset = award_queries.procurement(project.id), get_ruleset(project)
+    if previous is not None and previous.source:  # an award made elsewhere has no requirements to reuse
+        previous = None
     version = proposal_queries.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
     text = or_blank(previous.text_told if previous else redact_version(version).wish if version else "")
     if previous is None and actions.method(project) == "single":

@@ -11,6 +11,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.funds import project_actions
+from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
@@ -38,7 +39,10 @@ def get_ruleset(project: Project) -> Ruleset:
 
 def get_contract_rules(project: Project) -> Ruleset:
     """Return the cycle's rules as they apply to a contract for this kind of project."""
-    return goods_rules.adapt_rules(project.paperwork, project.approved, get_ruleset(project))
+    cost = project.approved
+    if project.small_repair:  # added money can take it over the limit
+        cost = max(cost, funds_queries.balance(project.id, "committed"))
+    return goods_rules.adapt_rules(project.paperwork, cost, get_ruleset(project))
 
 
 def create_project(
@@ -49,6 +53,7 @@ def create_project(
         "project", proposal.code, proposal.place_id, proposal.path, proposal.cycle_id
     )
     assert proposal.cycle_id is not None
+    ruleset = cycle_queries.by_id(proposal.cycle_id).pack
     project = Project(
         id=subject.id,
         subject=subject,
@@ -58,9 +63,10 @@ def create_project(
         kind=proposal.kind,
         location=location,
         approved=cost,
-        cap=cycle_queries.by_id(proposal.cycle_id).pack.cap(proposal.kind),
+        cap=ruleset.cap(proposal.kind),
         simplified=proposal.simplified,
-        by_kind=cycle_queries.by_id(proposal.cycle_id).pack.by_kind,
+        by_kind=ruleset.by_kind,
+        small_repair=goods_rules.is_small_repair(proposal.kind, cost, ruleset),
         born_at=now,
         in_use_on=None,
         retention_until=None,
@@ -71,7 +77,6 @@ def create_project(
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    ruleset = get_ruleset(project)
     if goods_rules.may_purchase(project.paperwork, cost, ruleset):
         task_actions.open_task(
             project, "purchase", "worker", now, due=place_queries.due_after(now, RECORD_DAYS)

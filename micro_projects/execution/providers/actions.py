@@ -28,7 +28,7 @@ from micro_projects.execution.project.notifications import url
 from micro_projects.execution.providers import queries, rules
 from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
@@ -50,17 +50,36 @@ def invite_provider(
     *,
     social: bool = False,
     on_paper: bool = False,
+    individual: bool = False,
 ) -> Contractor:
-    """Register a provider in the officer's area, represented by a new person named `contact`.
-
-    A `social` organisation that is only on file with the sub-district has no credit code and gets a local one.
-    """
+    """Register a provider in the officer's area, represented by a new person named `contact`."""
     offices = sorted(
         (holding for holding in by.holdings if holding.role == "officer"), key=lambda holding: holding.path
     )
     office = require_found(next(iter(offices), None), NOT_ALLOWED)
     permit(by, "project.invite_provider", office.place_id, office.path)
-    if social and not details.credit_code:
+    kind = "individual" if individual else "social" if social else "company"
+    contractor = add_provider(by, office, details, contact, kind, now, on_paper=on_paper)
+    require_untied(by.id, contractor.id, now)
+    return contractor
+
+
+def add_provider(
+    by: Actor,
+    office: Holding,
+    details: Registration,
+    contact: str,
+    kind: str,
+    now: datetime,
+    *,
+    on_paper: bool,
+) -> Contractor:
+    """Add a provider to the register. The caller checks permissions and conflicts of interest.
+
+    An individual, or a social organisation that is only on file with the sub-district, gets a local code.
+    """
+    require(kind != "individual" or not details.credit_code, rules.INDIVIDUAL_HAS_NO_CODE)
+    if kind != "company" and not details.credit_code:
         digest = people_queries.vault().index("provider", f"{office.path}{details.name}").hex()
         details = replace(details, credit_code=LOCAL_PREFIX + digest[:12].upper())
     else:
@@ -73,11 +92,8 @@ def invite_provider(
     people_actions.add_role_holding(
         by, office.place_id, person.id, "contractor", now.astimezone(ZONE).date(), None, now
     )
-    contractor = Contractor(
-        person_id=person.id, registered_at=now, on_paper=on_paper, kind="social" if social else "company"
-    )
+    contractor = Contractor(person_id=person.id, registered_at=now, on_paper=on_paper, kind=kind)
     contractor_actions.store_details(contractor, details, now)
-    require_untied(by.id, contractor.id, now)
     audit_trail.write_audit_entry(
         by, "project.invite_provider", None, now, contractor=contractor.id, place=office.place_id
     )

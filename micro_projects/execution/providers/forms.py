@@ -17,6 +17,7 @@ from micro_projects.web.forms import (
     at_most,
     require_choice,
     required,
+    to_half_width,
 )
 
 
@@ -24,11 +25,21 @@ class InviteProvider(RegisterContractor):
     """A provider's registration details as entered by an officer."""
 
     social = BooleanField(_l("这是社会组织"))
+    individual = BooleanField(
+        _l("这是个人（如维修师傅）"),
+        description=_l("名称和负责人都填姓名。地址和电话不公开，只用来核对关联。"),
+    )
+    phone = StringField(
+        _l("电话"),
+        [required(), at_most(30)],
+        description=_l("单位的会公开，个人的不公开。"),
+        filters=[to_half_width],
+    )
     credit_code = StringField(
         _l("统一社会信用代码"),
         [at_most(40)],
         default="",
-        description=_l("只在街道备案、没有代码的社区社会组织可以不填。"),
+        description=_l("个人不填；只在街道备案的社区社会组织可以不填。"),
     )
     owner = StringField(_l("法定代表人或负责人"), [required(), at_most(40)], description=_l("会公开。"))
     contact = StringField(_l("经办人姓名"), [at_most(40)], description=_l("就是负责人的，不用填。"))

@@ -28,6 +28,12 @@ MUST_BE_SEALED = Refusal(
 REGISTERED = Refusal(
     "provider_registered", N_("这家单位已经在名录里。"), N_("请在承接单位名录里打开它，不用再邀请。"), 422
 )
+INDIVIDUAL_HAS_NO_CODE = Refusal(
+    "individual_has_no_code",
+    N_("个人没有统一社会信用代码。"),
+    N_("请清空代码，不要填身份证号；有营业执照的按企业或个体户登记。"),
+    422,
+)
 NOT_INVITED = Refusal(
     "provider_not_invited",
     N_("只能给本辖区邀请的、还没有账号的单位发激活码。"),

@@ -41,7 +41,13 @@ def invite_provider() -> Any:
         """Register the provider; return its credit code and, unless it works on paper, an activation code."""
         contact, on_paper = form.contact.data or form.owner.data, form.channel.data == "paper"
         contractor = actions.invite_provider(
-            by, form.said(), contact, at, social=form.social.data, on_paper=on_paper
+            by,
+            form.said(),
+            contact,
+            at,
+            social=form.social.data,
+            on_paper=on_paper,
+            individual=form.individual.data,
         )
         return contractor.credit_code, "" if on_paper else actions.issue_activation_code(by, contractor, at)
 

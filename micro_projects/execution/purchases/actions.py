@@ -1,4 +1,4 @@
-"""Commands for small purchases and self-run activities.
+"""Commands for small purchases, repairs and self-run activities.
 
 The community worker who paid takes the contractor's place, so recusal, rectification, the ledger and bank orders work
 as for any contract. The contract is a spending limit with one milestone, which is worth the total of the receipts.
@@ -13,6 +13,7 @@ from datetime import date, datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.files.exif import ExifData
+from micro_projects.community.files.models import File
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import queries as people_queries
@@ -57,13 +58,17 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 ANNOUNCED = N_("项目%(code)s“%(title)s”预计%(day)s开展或到货，请居民监督员到场。")
+REPAIR_ANNOUNCED = N_("项目%(code)s“%(title)s”预计%(day)s维修，请居民监督员到场。")
 CLAIMED = N_("项目%(code)s“%(title)s”申请报销%(amount)s，附票据%(count)d张。")
 MILESTONE_EVIDENCE = N_("票据和现场照片")
 
 
 @dataclass(frozen=True, slots=True)
 class Purchase:
-    """What staff bought or ran. `method` is a key of `rules.METHODS`; only a service has `feedback`."""
+    """What staff bought or ran. `method` is a key of `rules.METHODS`; only a service has `feedback`.
+
+    A repair has no `lines`, and its two `photos` show the place before and after.
+    """
 
     method: str
     text: str
@@ -90,7 +95,8 @@ def announce_date(by: Actor, project: Project, day: date, now: datetime) -> None
     due = place_queries.due_after(task_actions.end_of(day), get_ruleset(project).procure_days)
     task_actions.open_task(project, "purchase", "worker", now, due=due)
     audit_trail.write_audit_entry(by, "project.announce_date", project.ref, now)
-    message = build_message(ANNOUNCED, code=project.code, title=project.title, day=to_date_argument(day))
+    text = REPAIR_ANNOUNCED if project.small_repair else ANNOUNCED
+    message = build_message(text, code=project.code, title=project.title, day=to_date_argument(day))
     inbox.send_notification(parties.supervisors(project), message, url(project), now)
     disclose(project, "date_announced", message, now, {"planned_on": day.isoformat()})
 
@@ -101,6 +107,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
     MACHINE.target(project.state, "purchase")
     require(can_purchase(project), rules.NOT_SMALL)
     require(purchase.method in rules.METHODS, refusals.NO_SUCH_PART)
+    require((purchase.method == "repair") == (project.kind == "works"), refusals.NO_SUCH_PART)
     parties.require_no_conflict_of_interest(by, project)
     parties.require_no_open_termination(project)
     require(parties.supervisors(project) - with_households([by.id]), rules.NO_SUPERVISOR)
@@ -108,11 +115,38 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
     task_actions.complete_task(project, "procure", now)
     db.session.flush()
     milestone = _open_contract(by, project, purchase, now)
-    for photo, metadata in purchase.photos:
-        evidence_actions.add(by, project, milestone, photo, project.title, metadata, False, now)
+    before_id = after_id = None
+    if purchase.method == "repair":
+        before_id, after_id = _add_repair_photos(by, project, milestone, purchase, now)
+    else:
+        for photo, metadata in purchase.photos:
+            evidence_actions.add(by, project, milestone, photo, project.title, metadata, False, now)
     milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
     claim_receipts(by, project, purchase.receipts, now)
-    acceptance_actions.request_acceptance(by, project, purchase.text, now, feedback=purchase.feedback)
+    acceptance_actions.request_acceptance(
+        by,
+        project,
+        purchase.text,
+        now,
+        before_file_id=before_id,
+        after_file_id=after_id,
+        feedback=purchase.feedback,
+    )
+
+
+def _add_repair_photos(
+    by: Actor, project: Project, milestone: Milestone, purchase: Purchase, now: datetime
+) -> tuple[int, int]:
+    """Add the photos before and after a repair to its evidence, and return their file ids."""
+    captions = (rules.BEFORE_REPAIR, rules.AFTER_REPAIR)
+    require(len(purchase.photos) == len(captions), rules.REPAIR_PHOTOS_NEEDED)
+    rows = [
+        evidence_actions.add(by, project, milestone, photo, caption, metadata, False, now)
+        for (photo, metadata), caption in zip(purchase.photos, captions, strict=True)
+    ]
+    before, after = (db.session.get_one(File, row.file_id) for row in rows)
+    require(before.is_photo and after.is_photo and before.sha256 != after.sha256, rules.REPAIR_PHOTOS_NEEDED)
+    return before.id, after.id
 
 
 def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetime) -> Milestone:

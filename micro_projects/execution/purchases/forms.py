@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
@@ -16,9 +18,11 @@ from wtforms import (
 )
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.files.forms import UploadField
-from micro_projects.execution.project.forms import EvidenceField
-from micro_projects.execution.purchases.rules import METHODS
+from micro_projects.community.files import exif
+from micro_projects.community.files.forms import PhotoField, UploadField
+from micro_projects.execution.project.forms import Deliver, EvidenceField
+from micro_projects.execution.purchases.actions import Purchase
+from micro_projects.execution.purchases.rules import AFTER_REPAIR, BEFORE_REPAIR, METHODS, Receipt
 from micro_projects.execution.services_and_goods.forms import (
     MAX_ROWS,
     DeliverLines,
@@ -82,6 +86,12 @@ class RecordPurchase(DeliverLines, ClaimReceipts):
     photo2 = EvidenceField(_l("照片二"))
     photo3 = EvidenceField(_l("照片三"))
 
+    def read_purchase(self, receipts: Sequence[Receipt]) -> Purchase:
+        """Return what was entered, with its stored receipts."""
+        fields = (self.photo1, self.photo2, self.photo3)
+        photos = [(field.prepared, field.told) for field in fields if field.prepared]
+        return Purchase("shop", self.text.data, self.read_lines(), photos, receipts)
+
 
 class RecordActivity(RecordPurchase, FeedbackFields):
     """A service that staff ran or bought, with its participants' feedback."""
@@ -89,9 +99,44 @@ class RecordActivity(RecordPurchase, FeedbackFields):
     method = RadioField(
         _l("办理方式"),
         [require_choice()],
-        choices=[SelectChoice(key, _l(label)) for key, label in METHODS.items()],
+        choices=[SelectChoice(key, _l(label)) for key, label in METHODS.items() if key != "repair"],
         default="self_run",
     )
+
+    def read_purchase(self, receipts: Sequence[Receipt]) -> Purchase:
+        """Add the method and the feedback."""
+        return replace(
+            super().read_purchase(receipts), method=self.method.data, feedback=self.read_feedback()
+        )
+
+
+class RepairReceiptRow(ReceiptRow):
+    """A handyman's signed receipt, or a shop's for materials."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Word the row for a repair."""
+        super().__init__(*args, **kwargs)
+        self.seller.label.text, self.title.label.text = _l("师傅或商家"), _l("人工或材料")
+        self.seller.description = _l("会公开。师傅签字的收据也可以，不需要账号或信用代码。")
+
+
+class RecordRepair(Deliver, ClaimReceipts):
+    """A small repair, with photos before and after, and its receipts."""
+
+    before = PhotoField(_l(BEFORE_REPAIR), [required()], description=_l("会公开。请不要拍到别人的脸和门牌。"))
+    after = EvidenceField(
+        _l(AFTER_REPAIR),
+        [required()],
+        description=_l("会公开。请尽量从同一个角度拍。"),
+        render_kw={"accept": PhotoField.accepts},
+    )
+    receipts = FieldList(FormField(RepairReceiptRow), _l("票据"), max_entries=MAX_ROWS)
+
+    def read_purchase(self, receipts: Sequence[Receipt]) -> Purchase:
+        """Return what was entered. The first photo may be as old as the proposal, so its time is not kept."""
+        uploads = ((self.before.prepared, exif.NOTHING), (self.after.prepared, self.after.told))
+        photos = [(photo, metadata) for photo, metadata in uploads if photo]
+        return Purchase("repair", self.text.data, (), photos, receipts)
 
 
 class AnnounceDate(Form):

@@ -9,7 +9,8 @@ from micro_projects.execution.payments.rules import AFTER_SETTLEMENT, Condition,
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
-METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买")}
+METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买"), "repair": N_("请师傅维修")}
+BEFORE_REPAIR, AFTER_REPAIR = N_("维修前的照片"), N_("维修后的照片")
 RECORD_DAYS = 30
 """The working days from approval to record a purchase, until a date is announced."""
 NATIONAL_NUMBER_LENGTH = 20
@@ -17,7 +18,7 @@ NATIONAL_NUMBER_LENGTH = 20
 
 NOT_SMALL = Refusal(
     "not_small_purchase",
-    N_("只有简易程序限额以内的服务和货物，才能由社区直接购买或自办。"),
+    N_("按实施细则，这个项目的类别或金额不能凭票报销。"),
     N_("请由街道专员邀请报价。"),
 )
 NO_SUPERVISOR = Refusal(
@@ -27,6 +28,12 @@ NO_SUPERVISOR = Refusal(
 )
 NOT_FOR_PURCHASE = Refusal(
     "not_for_purchase", N_("凭票报销的项目没有这一步。"), N_("请返回项目页，查看现在要办的事。")
+)
+REPAIR_PHOTOS_NEEDED = Refusal(
+    "repair_photos_needed",
+    N_("维修前和维修后要各有一张照片，不能是同一张，也不能是 PDF。"),
+    N_("请重新选择；维修前没有拍的，可以用提案里的照片。"),
+    422,
 )
 NO_RECEIPT = Refusal("receipt_needed", N_("还没有填票据。"), N_("请至少填一张发票或收据，并附上照片。"), 422)
 WRONG_RECEIPT = Refusal(

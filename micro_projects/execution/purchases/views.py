@@ -20,7 +20,6 @@ from micro_projects.execution.project.form_handling import (
 )
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases import actions, forms, queries, rules
-from micro_projects.execution.purchases.actions import Purchase
 from micro_projects.execution.purchases.rules import Receipt
 from micro_projects.execution.settlement.forms import Settle
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -36,12 +35,14 @@ def announce_date(code: str) -> Any:
     """Show and handle the form that announces or moves the day."""
     project = project_queries.project(code)
     form = forms.AnnounceDate(planned_on=project.planned_on)
+    if project.small_repair:
+        form.planned_on.label.text = _("预计维修日期")
     return handle_project_form(
         project,
         "project.announce_date",
         form,
         lambda at: actions.announce_date(get_actor(), project, form.planned_on.data, at),
-        title=_("预告活动或到货日期"),
+        title=_("预告维修日期") if project.small_repair else _("预告活动或到货日期"),
         step="purchase",
         label=_("登记并公开"),
     )
@@ -55,24 +56,11 @@ def record_purchase(code: str) -> Any:
     require_project_permission(project, "project.purchase")
     require(project.state == "funded", WRONG_STATE)
     require(actions.can_purchase(project), rules.NOT_SMALL)
-    is_service = project.kind == "service"
-    first_line = {"title": project.title, "delivered_on": project.planned_on}
-    form = (forms.RecordActivity if is_service else forms.RecordPurchase)(project.kind, lines=[first_line])
+    form = _build_purchase_form(project)
 
     def save_purchase(at: datetime) -> None:
         """Record the purchase described in the form."""
-        purchase = Purchase(
-            form.method.data if is_service else "shop",
-            form.text.data,
-            form.read_lines(),
-            [
-                (field.prepared, field.told)
-                for field in (form.photo1, form.photo2, form.photo3)
-                if field.prepared
-            ],
-            _store_receipts(project, form, {}, at),
-            form.read_feedback() if is_service else None,
-        )
+        purchase = form.read_purchase(_store_receipts(project, form, {}, at))
         actions.record_purchase(get_actor(), project, purchase, at)
 
     return handle_project_form(
@@ -85,6 +73,15 @@ def record_purchase(code: str) -> Any:
         template="execution/purchases/record.html",
         files=True,
     )
+
+
+def _build_purchase_form(project: Project) -> forms.RecordPurchase | forms.RecordRepair:
+    """Return the form that records this kind of project."""
+    if project.small_repair:
+        return forms.RecordRepair()
+    first_line = {"title": project.title, "delivered_on": project.planned_on}
+    form_class = forms.RecordActivity if project.kind == "service" else forms.RecordPurchase
+    return form_class(project.kind, lines=[first_line])
 
 
 @bp.route("/projects/<code>/purchase/receipts", methods=["GET", "POST"])

@@ -72,10 +72,17 @@ SKIP_REASON_NEEDED = Refusal(
 )
 
 
+def is_small_repair(kind: str, cost: Money, ruleset: Ruleset) -> bool:
+    """Return whether the rules treat such a project as a small repair (小额维修)."""
+    return kind == "works" and ruleset.by_kind and ruleset.small_repairs and ruleset.is_small(cost)
+
+
 def explain_no_retention(kind: str, cost: Money, pack: Ruleset) -> str:
     """Return why retention does not apply to such a project, or an empty string if it does."""
     if kind == "service":
         return N_("服务没有需要保修的实物，质保金不适用。")
+    if is_small_repair(kind, cost, pack):
+        return N_("小额维修不留质保金。")
     return N_("小额货物由商家保修，质保金不适用。") if kind == "goods" and pack.is_small(cost) else ""
 
 
@@ -85,8 +92,8 @@ def adapt_rules(kind: str, cost: Money, pack: Ruleset) -> Ruleset:
 
 
 def may_purchase(kind: str, cost: Money, pack: Ruleset) -> bool:
-    """Return whether staff may buy or run such a project themselves."""
-    return kind != "works" and pack.is_small(cost)
+    """Return whether staff may buy, run or commission such a project themselves."""
+    return is_small_repair(kind, cost, pack) if kind == "works" else pack.is_small(cost)
 
 
 def is_poorly_rated(asked: int | None, satisfied: int | None, pack: Ruleset) -> bool:

@@ -35,9 +35,10 @@ def show_delivery(code: str) -> str:
 
 @bp.app_template_global()
 def load_delivery(project: Project) -> dict[str, Any] | None:
-    """Return the lines and photos of a service or goods for the pages that check them; None for works."""
-    contract = project_queries.newest_contract(project.id) if project.paperwork != "works" else None
+    """Return the lines and photos of a service, goods or a reimbursed repair; None for other works."""
+    has_record = project.paperwork != "works" or project.purchase
+    contract = project_queries.newest_contract(project.id) if has_record else None
     if contract is None:
         return None
-    labels = rules.LINE_LABELS[project.paperwork]
+    labels = rules.LINE_LABELS.get(project.paperwork)
     return {"labels": labels, "lines": queries.list_lines(contract), "photos": queries.list_photos(contract)}

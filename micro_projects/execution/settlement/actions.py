@@ -272,7 +272,9 @@ def _close_final_account(
     db.session.flush()
     open_claim_tasks(project, open_claims, now)
     message = _build_summary(params, settlement)
-    if project.paperwork != "works" and not (settlement.retention or settlement.owed):
+    if (project.paperwork != "works" or project.small_repair) and not (
+        settlement.retention or settlement.owed
+    ):
         message = build_message(
             SETTLED_NO_RETENTION, **params, paid=settlement.paid, remainder=settlement.remainder
         )

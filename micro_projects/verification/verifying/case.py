@@ -21,6 +21,7 @@ KEPT = (
     "money.",
     "notice.",
     "objection.",
+    "project.awarded_elsewhere",
     "project.invite",
     "project.opened",
     "redaction",

@@ -98,6 +98,10 @@ FIGURES: Mapping[str, tuple[str, str]] = {
     "opened_early": ("早于邀请里约定的时间开启", "opened before the time named in the invitation"),
     "receipt_other": ("第%(n)s份报价的回执不是它的", "the receipt of quotation %(n)s is not its own"),
     "no_quotations": ("项目的报价不在这里", "the project's quotations are not here"),
+    "not_sealed": (
+        "报价由工作人员登记，未经本系统密封，没有回执可以核对",
+        "staff recorded these quotations; they were not sealed here and have no receipts",
+    ),
     "not_quoted": ("中选的单位或金额不在开启的报价里", "who was awarded did not quote that"),
     # payment
     "hands_unknown": (

@@ -87,14 +87,17 @@ def officials(
 
 
 def officials_without_code(path: str, now: datetime) -> int:
-    """Return how many role holders in or below the area have neither an account nor a valid activation code."""
+    """Return how many role holders in or below the area have neither an account nor a valid activation code.
+
+    Contractors do not count: they can work on paper.
+    """
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
         .outerjoin(Account, Account.person_id == RoleHolding.person_id)
         .outerjoin(Activation, _has_valid_code(now, RoleHolding.person_id))
         .where(Place.path.startswith(path, autoescape=True), without_account())
-        .where(_is_current_or_future_term(now), Activation.id.is_(None))
+        .where(_is_current_or_future_term(now), Activation.id.is_(None), RoleHolding.role != "contractor")
     )
     return db.session.scalar(query) or 0
 

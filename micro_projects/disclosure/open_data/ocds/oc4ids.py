@@ -224,9 +224,7 @@ def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
     if not history.invitations:
         return None
     invitation = history.invitations[-1]
-    tender: Json = {
-        "procurementMethod": "direct" if invitation.seen.facts.get("method") == "single" else "open"
-    }
+    tender: Json = {"procurementMethod": invitation.ocds_method}
     if history.approved_fen is not None:
         tender["costEstimate"] = amount(history.public_fen + history.contributed_fen)
     if invitation.opened is not None:

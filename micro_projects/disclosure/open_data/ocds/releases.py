@@ -108,7 +108,7 @@ def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: D
         "description": facts.get("text", ""),
         "status": "active",
         "procuringEntity": building_blocks.office(scope),
-        "procurementMethod": "direct" if single else "open",
+        "procurementMethod": invitation.ocds_method,
         "procurementMethodDetails": "单一报价" if single else "公开邀请报价",  # zh only
         "mainProcurementCategory": building_blocks.CATEGORIES.get(history.kind),
         "value": amount(history.public_fen + history.contributed_fen)
@@ -167,6 +167,25 @@ def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Dis
             scope, *(building_blocks.contractor_party(bidder, "tenderer") for bidder in bidders)
         ),
     }
+
+
+def _build_external_tender_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
+    """Return the OCDS release for a procurement held elsewhere, or None if its facts are unavailable."""
+    invitation = history.invitations[-1]
+    if not invitation.quotations:
+        return None
+    release = _build_bids_release(scope, history, entry)
+    details = {
+        "title": history.title,
+        "procuringEntity": building_blocks.office(scope),
+        "procurementMethod": invitation.ocds_method,
+        "procurementMethodDetails": entry.text,
+        "mainProcurementCategory": building_blocks.CATEGORIES.get(history.kind),
+    }
+    release["tender"] |= _drop_empty_values(details)
+    return release | {"tag": ["tender" if invitation.number == 1 else "tenderAmendment"]}
 
 
 def _get_bidder(quotation: Json) -> dict[str, str]:
@@ -292,6 +311,7 @@ MAKERS: dict[str, Maker] = {
     "project.terminated": _build_termination_release,
     "project.invite": _build_tender_release,
     "project.opened": _build_bids_release,
+    "project.awarded_elsewhere": _build_external_tender_release,
     "notice.E1": _build_award_release,
     "notice.released": _build_award_activation,
     "project.award_cancelled": _build_award_cancellation,

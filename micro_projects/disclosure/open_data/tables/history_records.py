@@ -11,6 +11,7 @@ from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 STAGES = {
     "money.commit": "funded",
     "project.invite": "procuring",
+    "project.awarded_elsewhere": "procuring",
     "money.contract": "contracted",
     "project.start": "executing",
     "project.suspend": "suspended",
@@ -44,6 +45,14 @@ class Invitation:
     number: int
     seen: Disclosure
     opened: Disclosure | None = None
+
+    @property
+    def ocds_method(self) -> str | None:
+        """Return the OCDS procurement method; None for a platform, whose method is not known here."""
+        method = self.seen.facts.get("method", "")
+        if method == "paper_quotations":
+            return "limited" if len(self.quotations) > 1 else "direct"
+        return {"single": "direct", "supplier_list": "selective", "platform": None}.get(method, "open")
 
     @property
     def quotations(self) -> list[dict[str, Any]]:

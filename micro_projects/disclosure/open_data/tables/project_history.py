@@ -172,6 +172,11 @@ def _apply_bid_opening(history: ProjectHistory, entry: Disclosure) -> None:
         history.invitations[-1].opened = entry
 
 
+def _apply_external_bids(history: ProjectHistory, entry: Disclosure) -> None:
+    """Record a procurement held elsewhere, whose one entry stands for both the invitation and the opening."""
+    history.invitations.append(Invitation(len(history.invitations) + 1, entry, entry))
+
+
 def _apply_award(history: ProjectHistory, entry: Disclosure) -> None:
     """Add the contract award announced in the log entry `entry` to a project's history, or correct the current
     award.
@@ -475,6 +480,7 @@ STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
     "money.contribute": _apply_contribution,
     "project.invite": _apply_invitation,
     "project.opened": _apply_bid_opening,
+    "project.awarded_elsewhere": _apply_external_bids,
     "notice.E1": _apply_award,
     "project.award_cancelled": _cancel_award,
     "money.contract": _apply_contract,

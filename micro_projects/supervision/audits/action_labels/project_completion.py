@@ -17,6 +17,7 @@ WORDS = {
     "project.announce_date": N_("预告活动或到货日期"),
     "project.enter_paper": N_("代录承接单位的纸质材料"),
     "project.invite_provider": N_("邀请承接单位"),
+    "project.record_external_award": N_("登记系统外的采购结果"),
     "project.purchase": N_("登记小额采购或自办活动"),
     "project.set_on_paper": N_("设置是否代录纸质材料"),
     "settlement_draft.reimburse": N_("按票据决算"),

@@ -13,6 +13,8 @@ from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
+_LISTS_OF_BIDS = ("project.opened", "project.awarded_elsewhere")
+
 
 def quotation(case: VerificationRun) -> Iterator[ReportLine]:
     """Check each project's quotation openings, receipts and awards in log order."""
@@ -26,11 +28,14 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
         facts = entry.facts
         if entry.kind == "project.invite":
             opening_times[entry.code] = strict_json.instant(facts, "opens_at")
-        elif entry.kind == "project.opened":
+        elif entry.kind in _LISTS_OF_BIDS:
             lines = strict_json.get_list(facts, "quotations")
             quotes_by_project[entry.code] = {
                 (strict_json.text(quote, "contractor"), strict_json.number(quote, "fen")) for quote in lines
             }
+            if entry.kind == "project.awarded_elsewhere":
+                yield report_unchecked(entry.where, "not_sealed")
+                return
             if entry.is_before(opening_times.get(entry.code, entry.issued_at)):
                 yield fault(entry.where, "opened_early")
             if any("receipt" not in strict_json.mapping(quote) for quote in lines):
@@ -39,27 +44,31 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
             for position, quote in enumerate(lines, 1):
                 yield from _check_receipt(entry, position, quote)
         else:
-            project = entry.code.rpartition("-E1")[0]
-            awarded = (
-                strict_json.text(strict_json.mapping(facts, "contractor"), "credit_code"),
-                strict_json.number(facts, "fen"),
-            )
-            if project not in quotes_by_project:
-                yield report_unchecked(entry.where, "no_quotations")
-            elif awarded not in quotes_by_project[project]:
-                yield fault(entry.where, "not_quoted")
+            yield from _check_award(entry, quotes_by_project.get(entry.code.rpartition("-E1")[0]))
         yield Checked(1)
 
     def note_redacted(entry: Entry) -> None:
         """Forget a project's opening time or quotations when a later log entry replacing them is redacted."""
         if entry.kind == "project.invite":
             opening_times.pop(entry.code, None)
-        elif entry.kind == "project.opened":
+        elif entry.kind in _LISTS_OF_BIDS:
             quotes_by_project.pop(entry.code, None)
 
     yield from check_each_entry(
-        case, check_entry, "project.invite", "project.opened", "notice.E1", untold=note_redacted
+        case, check_entry, "project.invite", *_LISTS_OF_BIDS, "notice.E1", untold=note_redacted
     )
+
+
+def _check_award(entry: Entry, quotes: set[tuple[str, int]] | None) -> Iterator[ReportLine]:
+    """Yield a fault unless an award notice names one of the project's quotations, given as (credit code, fen)."""
+    awarded = (
+        strict_json.text(strict_json.mapping(entry.facts, "contractor"), "credit_code"),
+        strict_json.number(entry.facts, "fen"),
+    )
+    if quotes is None:
+        yield report_unchecked(entry.where, "no_quotations")
+    elif awarded not in quotes:
+        yield fault(entry.where, "not_quoted")
 
 
 def _check_receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[ReportLine]:
