@@ -20,7 +20,7 @@ from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
+from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT, UNDER_WAY
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
@@ -57,6 +57,13 @@ def _select_open_cycle(place_id: int, now: datetime) -> Select[Cycle, Phase]:
         .order_by(is_phase_running(now).desc(), Cycle.ordinal.desc())
         .limit(1)
     )
+
+
+def list_discussed_proposals(place_id: int) -> Sequence[Proposal]:
+    """Return a community's screened proposals that still take comments."""
+    query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
+    query = query.where(SubjectRow.place_id == place_id, Proposal.state.in_(UNDER_WAY))
+    return db.session.scalars(query.order_by(Proposal.id).limit(LISTED + 1)).all()
 
 
 def proposals(entry: RollEntry) -> Sequence[Proposal]:

@@ -175,6 +175,15 @@ def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterat
         _("没有还能附议的提案，或者都附议过了。"),
         cut=len(proposals) > queries.LISTED,
     )
+    if cycle.pack.open_discussion and (discussed := queries.list_discussed_proposals(place.id)):
+        options = [
+            ServiceOption(
+                proposal.title,
+                url_for("deliberation.discussion", code=proposal.code, resident=resident.entry.code),
+            )
+            for proposal in discussed[: queries.LISTED]
+        ]
+        yield Group(_("发表评论或提问"), options, cut=len(discussed) > queries.LISTED)
 
 
 def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:

@@ -19,6 +19,7 @@ class Preset:
 
 
 _BASE = Ruleset(
+    open_discussion=True,
     by_kind=True,
     small_repairs=True,
 )

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 
+from micro_projects.deliberation.council.summaries.rules import TIME_TO_REVISE
 from micro_projects.demo import proposing
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.pictures import picture
-from micro_projects.demo.small_ideas import SMALL_IDEAS, VENUE
+from micro_projects.demo.small_ideas import SMALL_IDEAS, SUMMARY, VENUE
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.kernel.clock import midnight
@@ -60,12 +61,12 @@ class SmallBatch:
         stage.go(last_morning + timedelta(days=3))
 
     def decide(self) -> None:
-        """Take the proposals through screening, both sessions and the three notices to approval (P4–P14)."""
+        """Take the proposals through screening, discussion, one session and the three notices to approval (P4–P14)."""
         stage, officer = self.stage, self.stage.by("officer")
         prices = {f"{code}-price": "4500" for code in self.proposals[1:2]}
         page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices)
         stage.step("P4", "一张表登记初审、可行性和价格", page)
-        stage.step("P8", "提议公开生效，议事会商议", self._meet_after("D1"))
+        self._discuss()
         self._record_conditions()
         stage.step("P12", "商议公开生效，议事会记名表决", self._meet_after("D2"))
         stage.step("P13", "决议公开生效", proposing.see_through(stage, f"{self.code}-D3"))
@@ -76,6 +77,17 @@ class SmallBatch:
             meeting_on=self._today(),
         )
         stage.step("P14", "一张表审定立项", page)
+
+    def _discuss(self) -> None:
+        """Let the open discussion run its course, and have the moderator close it with a summary (P7–P9)."""
+        stage = self.stage
+        stage.by("resident12").submit(
+            f"/proposals/{self.proposals[0]}/discussion", text="赞成，希望提前一天通知老人。", stance="for"
+        )
+        proposing.see_through(stage, f"{self.code}-D1")
+        stage.go(stage.clock.at + TIME_TO_REVISE)
+        page = stage.by("moderator").submit(f"{self.base}/summary", "/summary", text=SUMMARY)
+        stage.step("P8", "公开讨论结束，召集人写商议小结", page)
 
     def _meet_after(self, kind: str) -> str:
         """Call a session while a notice runs, hold it on the afternoon the notice clears, and return its URL."""

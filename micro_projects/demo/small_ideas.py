@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.demo.ideas import Idea
 
+SUMMARY = "提案已在网上和社区服务窗口公开讨论，收到的意见附后，请表决时一并考虑。"
 VENUE = "社区党群服务中心"
 
 SMALL_IDEAS = tuple(

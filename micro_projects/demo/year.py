@@ -95,6 +95,7 @@ class Year:
             f"/c/{self.place}/cycles/new",
             year=str(self.year),
             **MONEY,
+            open_discussion="",
             procedure="standard",
             by_kind="",
             preview="1",

@@ -44,6 +44,7 @@ def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence
         (_("工作成效：年度数据"), "neighbourhood.indicators", place_args | {"year": cycle.year}),
         (_("开放数据"), "open_data.cycle", cycle_args),
     ]
+    has_summary = cycle.pack.open_discussion and cycle.pack.procedure == "simplified"
     return [
         (
             _("提案"),
@@ -56,6 +57,7 @@ def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence
         (
             _("商议"),
             [
+                *([(_("公开讨论和商议小结"), "council.show_summary", cycle_args)] if has_summary else []),
                 (_("还没有答复的提问"), "deliberation.questions", cycle_args),
                 (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", cycle_args),
                 (_("观点征集"), "viewpoints.listing", place_args),

@@ -191,6 +191,12 @@ def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = Fals
     ) & ~to_come
 
 
+def is_list_closed(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
+    """Return the SQL condition that no further proposal can join a procedure's vote: it is frozen or over."""
+    on_ballot = _has_procedure_proposals_in(cycle_id, ("on_ballot",), simplified)
+    return (on_ballot & ~_is_last_round_void(cycle_id, simplified)) | round_over(cycle_id, simplified)
+
+
 def is_counted(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle's voting is finished."""
     return bool(db.session.scalar(select(round_over(literal(cycle_id), simplified))))

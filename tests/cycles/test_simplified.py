@@ -31,7 +31,7 @@ from micro_projects.web.transactions import begin_write
 
 @pytest.fixture
 def batch(app, clock, founded, inside):
-    return Batch(app, clock, founded).begin(build_ruleset())
+    return Batch(app, clock, founded).begin(replace(build_ruleset(), open_discussion=False))
 
 
 def lasts(notice, days):

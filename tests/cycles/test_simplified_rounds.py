@@ -36,7 +36,7 @@ def batch(app, clock, founded, inside):
 
 def advance_pair(batch, second, ruleset):
     """Take the tea party and a second proposal as far as the notice D2."""
-    batch.begin(ruleset)
+    batch.begin(replace(ruleset, open_discussion=False))
     tea, other = batch.review(), batch.review(second, "resident02")
     batch.close_window()
     batch.clear_notice(other, "D1")
@@ -141,7 +141,7 @@ def test_a_variation_beyond_the_limit_changes_the_procedure(
 
 
 def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
-    batch.begin(build_ruleset())
+    batch.begin(replace(build_ruleset(), open_discussion=False))
     small, large = batch.review(), batch.review(OTHER, "resident02")
     batch.close_window()
     batch.clear_notice(large, "D1")

@@ -86,7 +86,8 @@ def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, cloc
         resident.submit(f"/proposals/{code}", "/second")
     approver.submit(f"/bulk/{CYCLE}/screening", "/screening")
     council.see_through(f"{CYCLE}-D1")
-    council.sitting()
+    council.wait(3)
+    council.people["moderator"].submit(f"/c/{PLACE}/2026/summary", "/summary", text="没有人提出不同意见。")
     council.make_ready(code)
 
     council.wait(1)

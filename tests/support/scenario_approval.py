@@ -38,6 +38,7 @@ PHASES = {
     "executing_from": 56,
 }
 RULESET = {
+    "open_discussion": "",
     "procedure": "standard",
     "by_kind": "",
     "pool": "800000",

@@ -32,6 +32,7 @@ _IMPLIED: dict[str, Any] = {
 }
 """What frozen rules mean if they do not mention these. Never change a value: stored cycles depend on it."""
 _OMITTED: dict[str, Any] = {
+    "open_discussion": False,
     "small_repairs": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
@@ -145,6 +146,7 @@ class Ruleset:
     simplified_round_days: int = 3
     by_kind: bool = False
     small_repairs: bool = False
+    open_discussion: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

@@ -64,6 +64,9 @@ ACTS = {
     "minutes.decide_suggestion": role("moderator"),
     "minutes.sign": role("moderator", "council_member"),
     "minutes.deadline": THE_CLOCK,
+    # A member writes the summary only if the moderator is recused or late.
+    "deliberation.summarise": role("moderator", "council_member"),
+    "deliberation.request_session": role("moderator", "council_member"),
     "requirement.start": on_roll_or("council_member", "worker"),
     "requirement.sign": on_roll_or("council_member", "worker"),
     "requirement.overdue": THE_CLOCK,

@@ -9,6 +9,12 @@ from micro_projects.kernel.refusal import N_
 KINDS = (
     *seat_disclosures.KINDS,
     DisclosureKind(
+        "deliberation.session_required",
+        N_("改为开会商议"),
+        N_("召集人或三分之一的成员要求开会商议小额提案时公开。"),
+        "deliberation.request_session",
+    ),
+    DisclosureKind(
         "session.called",
         N_("会议通知"),
         N_("召集会议时公开时间、地点、议题和材料校验值。"),
@@ -106,7 +112,7 @@ CODES = {
         "proposal.ratify": N_("追认应急项目"),
         "free": N_("成员动议"),
     },
-    "required_by": {"members": N_("议事会成员"), "residents": N_("居民")},
+    "required_by": {"members": N_("议事会成员"), "moderator": N_("召集人"), "residents": N_("居民")},
     "session.kind": {"ordinary": N_("例行召集"), "third": N_("两次不足法定人数后由街道召集")},
     "session.state": {"open": N_("待处理"), "accepted": N_("已采纳"), "rejected": N_("不成立")},
 }

@@ -27,6 +27,8 @@ from micro_projects.deliberation.council.paper_records.queries import may_open_s
 from micro_projects.deliberation.council.seats import tasks as seat_tasks
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.summaries import tasks as summary_tasks
+from micro_projects.deliberation.council.summaries.notifications import announce_discussion
 from micro_projects.deliberation.council.tasks import list_tasks
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
@@ -139,6 +141,8 @@ BINDINGS = (
     disclosure_hookspecs.apply_upheld_objection.bind("session", objection_upheld),
     web_hookspecs.list_desk_items.bind("council", list_tasks),
     web_hookspecs.list_desk_items.bind("council_seats", seat_tasks.list_tasks),
+    web_hookspecs.list_desk_items.bind("council_summaries", summary_tasks.list_tasks),
+    disclosure_hookspecs.notice_posted.bind(announce_discussion),
     cycle_hookspecs.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),
     cycle_hookspecs.apply_motion_decision.bind(
         committee_rules.SET, committee_actions.apply_establishment_vote

@@ -28,6 +28,7 @@ from micro_projects.deliberation.council.sessions.models import (
     SecretSealed,
     SecretVote,
 )
+from micro_projects.deliberation.council.summaries import integrity as summary_integrity
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 
@@ -186,7 +187,7 @@ def head_counts() -> Iterator[Finding]:
 
 def check_decided_by_motion() -> Iterator[Finding]:
     """Yield an integrity finding for each audit entry of an action that only the council may decide, such as
-    advancing a proposal, without a motion on its subject at the same instant.
+    advancing a proposal, without a motion or discussion summary on its subject at the same instant.
     """
     motion_entry = aliased(AuditEntry)
     decided = exists().where(
@@ -197,7 +198,9 @@ def check_decided_by_motion() -> Iterator[Finding]:
         motion_entry.at == AuditEntry.at,
     )
     query = select(AuditEntry.act, AuditEntry.subject_kind, AuditEntry.subject_id)
-    for act, kind, key in db.session.execute(query.where(AuditEntry.act.in_(BY_MOTION), ~decided)):
+    for act, kind, key in db.session.execute(
+        query.where(AuditEntry.act.in_(BY_MOTION), ~decided, ~summary_integrity.is_summarised())
+    ):
         yield Finding(CHECK, f"{kind} {key}: {act} was performed without a motion of the council")
 
 
@@ -275,4 +278,5 @@ CHECKS = (
     seat_integrity.vacancies,
     seat_integrity.set_by_motion,
     seat_integrity.reported,
+    summary_integrity.check_summaries,
 )

@@ -125,12 +125,12 @@ def _post_deliberation_notice(
             "session": session.code,
             "proposals": [facts[proposal.id] | _build_vote_facts(motions[proposal.id]) for proposal in rows],
         },
-        supersedes=_find_superseded_notice(rows),
+        supersedes=find_superseded_notice(rows),
         simplified=rows[0].simplified,
     )
 
 
-def _find_superseded_notice(rows: Sequence[Proposal]) -> Any:
+def find_superseded_notice(rows: Sequence[Proposal]) -> Any:
     """Return the earlier public notice of deliberation (D2) that a new one for the proposals `rows` supersedes;
     None if there is none or `rows` has more than one proposal.
     """

@@ -26,6 +26,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions.rules import ConditionRecord
+from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import hookspecs as web_hookspecs
@@ -70,10 +71,12 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
 def _draft_motions(
     assessed: Sequence[opinion_queries.ReadyProposal], earliest: Mapping[Proposal, datetime | None]
 ) -> list[AgendaDue]:
-    """Build the motion to advance each assessed proposal whose price is within its cap."""
+    """Build the motion to advance each assessed proposal that needs a session and is priced within its cap."""
     items = []
     for due in assessed:
         proposal = due.proposal
+        if procedure.awaits_summary(proposal, due.cycle):
+            continue
         cap = due.cycle.pack.cap(proposal.kind)
         if rules.blocked(proposal.version, due.assessed, cap, owed=False):
             continue

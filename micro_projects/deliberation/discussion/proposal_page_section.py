@@ -13,6 +13,7 @@ from micro_projects.deliberation.discussion.site_visits import queries as site_v
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
+from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -27,7 +28,10 @@ def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Ma
     """Render the discussion section of a proposal's page; empty for a draft or an urgent project."""
     if not proposal.is_public or proposal.state in _URGENT:
         return Markup("")
-    if proposal.state in _EARLY:
+    awaits_summary = proposal.simplified and procedure.awaits_summary(
+        proposal, proposal_queries.cycle_of(proposal)
+    )
+    if proposal.state in _EARLY and not awaits_summary:
         return _render_comments(proposal, now)
     acts_as_author = actor is not None and (
         actor.person_id == proposal.author_id or is_worker(actor, proposal.path)
@@ -59,6 +63,7 @@ def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Ma
             kinds=opinion_rules.KINDS,
             verdicts=opinion_rules.VERDICTS,
             speaking=is_deliberating,
+            summary_cycle=cycle if awaits_summary else None,
             commenting=rules.may_comment(proposal.state),
             may_amend=acts_as_author and is_deliberating,
             may_merge=acts_as_author and proposal.state == "deliberating",

@@ -7,15 +7,17 @@ from datetime import timedelta
 from functools import partial
 
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import is_too_late_to_open
+from micro_projects.deliberation.council.summaries import queries as summary_queries
 from micro_projects.demo import meeting
 from micro_projects.demo.skipping.tasks import Community, Task
-from micro_projects.demo.small_ideas import VENUE
+from micro_projects.demo.small_ideas import SUMMARY, VENUE
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Stuck
 from micro_projects.web.formatting import ZONE
@@ -59,6 +61,21 @@ def plan_sessions(community: Community) -> Iterator[Task]:
             )
         elif session.starts_at <= now and not is_too_late_to_open(now, session.starts_at):
             yield Task(code, partial(_open_session, stage, code))
+
+
+def plan_summaries(community: Community) -> Iterator[Task]:
+    """Summarise each open discussion once nothing in it merely needs more time."""
+    for batch in community.list_rows(Cycle, Cycle.state == "open"):
+        rows = summary_queries.list_open_proposals(batch, community.now)
+        statuses = {row.status for row in rows}
+        if "ready" not in statuses or statuses & {"notice", "running", "question", "no_opinion"}:
+            continue
+        writers = summary_queries.load_writers(batch, rows, community.now)
+        person_ids = [*sorted(writers.council.moderator_ids), *sorted(writers.council.member_ids)]
+        covered = {person_id: len(writers.select_for(person_id, rows)) for person_id in person_ids}
+        login = community.get_login(max(covered, key=covered.__getitem__))
+        url = "/c/{place}/{year}/summary".format(**batch.url_args)
+        yield community.plan_form(batch.code, login, url, "/summary", text=SUMMARY)
 
 
 def plan_convening(community: Community) -> Iterator[Task]:

@@ -53,6 +53,7 @@ PROGRESS: Sequence[Planner] = (
     proposal_tasks.plan_batches,
     proposal_tasks.plan_screening,
     proposal_tasks.plan_opinions,
+    council_tasks.plan_summaries,
     council_tasks.plan_convening,
     project_tasks.plan_supervisors,
     project_tasks.plan_findings,

@@ -22,6 +22,6 @@ MONEY = frozenset(
 """Keys whose integers are amounts in fen. `balances` holds one amount per account."""
 LONG = frozenset(
     "answer beneficiaries correction explanation lesson motion on_condition problem reason reservation scope text "
-    "wish".split()
+    "wish discussion_summary".split()
 )
 """Keys that hold user-written text."""

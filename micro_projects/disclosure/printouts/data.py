@@ -114,9 +114,12 @@ def _build_print_content(entry: LogEntry, facts: dict[str, Any] | None, *, in_fu
     )
     tables += [template_blocks.table(overview)] if overview else []
     brief = overview is not None and not in_full
+    if brief:  # residents at the board must be able to read the summary that they can object to
+        summary = {key: facts[key] for key in ("discussion_summary", "summarised_by") if key in facts}
+        content = fact_layout.block(summary)
     return {
         "tables": tables,
-        "block": None if brief or content.empty else template_blocks.block(content, hashes=in_full),
+        "block": None if content.empty else template_blocks.block(content, hashes=in_full),
         "more": str(_("各项的全文、依据和理由见网页，或到社区服务窗口查阅。")) if brief else "",
     }
 

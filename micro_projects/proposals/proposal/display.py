@@ -23,7 +23,7 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.locations import rules as location_rules
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.pool.display import describe_next_batch
-from micro_projects.proposals.proposal import outage_extensions, page_queries, queries, rules
+from micro_projects.proposals.proposal import outage_extensions, page_queries, procedure, queries, rules
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.proposals.proposal.status_labels import (
@@ -39,6 +39,7 @@ from micro_projects.proposals.proposal.status_labels import (
     CARRIED_ON,
     DECIDING,
     HELD,
+    IN_OPEN_DISCUSSION,
     MAY_BE_CARRIED,
     NOT_CARRIED,
     OFFICE,
@@ -283,7 +284,9 @@ def first_sentence(
         "ends": sheet.window_ends,
     }
     overrides = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
-    text = _reword_for_decider(next(filter(None, overrides), default_text), life)
+    discussed = sheet.proposal.state != "deferred" and procedure.awaits_summary(sheet.proposal, sheet.cycle)
+    usual_text = IN_OPEN_DISCUSSION if discussed else default_text
+    text = _reword_for_decider(next(filter(None, overrides), usual_text), life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "pooled":

@@ -28,12 +28,13 @@ MACHINE = Machine(
         step("screened_out", "readmit", "screened_in", "moderator", "P4"),
         step("screened_in", "begin", "deliberating", CLOCK, "P6"),
         step("deliberating", "merge", "merged", "resident", "P7"),
-        step("deliberating", "advance", "advanced", "moderator", "P8"),
+        # By a member: when summarising an open discussion in the moderator's place.
+        step("deliberating", "advance", "advanced", "moderator council_member", "P8"),
         step("deliberating", "not_advance", "not_advanced", "moderator", "P8"),
         # By the scheduler: if the vote is counted before deliberation begins, or is final before it ends.
         step("deliberating", "defer", "deferred", f"moderator {CLOCK}", "P8"),
         step("deliberating", "refer", "referred", "moderator", "P8"),
-        step("deferred", "advance", "advanced", "moderator", "P8"),
+        step("deferred", "advance", "advanced", "moderator council_member", "P8"),
         step("deferred", "not_advance", "not_advanced", "moderator", "P8"),
         step("deferred", "refer", "referred", "moderator", "P8"),
         step("deferred", "return", "deliberating", "officer district panel", "D2"),

@@ -132,6 +132,7 @@ ANSWERS_NOW = {
 }
 """State → the first sentence of the page."""
 
+IN_OPEN_DISCUSSION = N_("初审通过，正在公开讨论：可以在网上或到窗口评论、提问；召集人写出小结后交付表决。")
 ASK_WITH_OFFICE = N_(
     "不予审定，依据和理由见下；议事会应到不足五人，是否提请区里复议，应在%(until)s前由街道代为决定。"
 )

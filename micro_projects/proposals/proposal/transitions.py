@@ -44,7 +44,7 @@ TOLD_BY = {
     "screen_in": "notice.D1",
     "screen_out": "notice.D1",
     "readmit": "notice.D1",
-    "advance": "session.minutes",
+    "advance": "notice.D2",
     "not_advance": "session.minutes",
     "refer": "session.minutes",
     "ballot": "round.frozen",

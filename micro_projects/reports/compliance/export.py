@@ -43,7 +43,8 @@ def build_sheets(scope: Scope, rows: Sequence[ComplianceRow], base_url: str, now
                     result_labels[cell.checks[check].passed] if check in cell.checks else None
                     for check in rules.CHECKS
                 ]
-                details.append(Row([*names, step, get_local_date(cell.at), *results], bool(cell.failures)))
+                label = _(cell.form) if cell.form == rules.BY_SUMMARY else step
+                details.append(Row([*names, label, get_local_date(cell.at), *results], bool(cell.failures)))
     by_step = [(_("例外数"), 11), *((step, 17) for step in steps)]
     by_check = [(_("环节"), 16), (_("日期"), 11), *((_(labels[0]), 15) for labels in rules.CHECKS.values())]
     return [

@@ -15,6 +15,7 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.deliberation.council.summaries.models import DiscussionSummary
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.project.models import Project
@@ -85,10 +86,11 @@ def _check_project(
     screening = project.decided_at and Discussion(
         f"/proposals/{project.code}", project.decided_at, project.late
     )
+    deliberation = rules.check_deliberation(session, notices[key, "D2"], url)
     return [
         rules.check_discussion(screening, url),
-        rules.check_disclosure(notices[key, "D1"], session.at if session else project.born_at, url, now),
-        rules.check_discussion(session, url),
+        rules.check_disclosure(notices[key, "D1"], deliberation.at or project.born_at, url, now),
+        deliberation,
         rules.check_disclosure(notices[key, "D2"], vote.at if vote else project.born_at, url, now),
         rules.check_discussion(vote, url),
         rules.check_disclosure(notices[key, "D3"], project.born_at, url, now),
@@ -205,12 +207,13 @@ def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[s
     """Return the kind and dates of the year's notices by id, with the period recomputed from the frozen rules."""
     on_board = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
     query = (
-        select(Notice, Cycle.pack_json, on_board.scalar_subquery())
+        select(Notice, Cycle.pack_json, on_board.scalar_subquery(), DiscussionSummary.by_id)
         .join(Cycle, Cycle.id == Notice.cycle_id)
+        .outerjoin(DiscussionSummary, DiscussionSummary.notice_id == Notice.id)
         .where(Notice.cycle_id.in_(scope.select_cycles()), Notice.kind.in_(NOTICES))
     )
     calendar, notices = place_queries.calendar(), {}
-    for notice, pack_json, on_board_at in db.session.execute(query).all():
+    for notice, pack_json, on_board_at, summarised_by in db.session.execute(query).all():
         days = Ruleset.thawed(pack_json.encode()).for_procedure(notice.simplified).notice_days[notice.kind]
         url = f"/notices/{notice.code}"
         disclosure = Disclosure(
@@ -223,6 +226,7 @@ def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[s
             board_due_at=add_working_days(notice.posted_at, POSTING_DAYS, calendar),
             on_board_at=on_board_at,
             verified=verified.get(notice.code, Check(False, url)),
+            is_summary=summarised_by is not None,
         )
         notices[notice.id] = notice.kind, disclosure
     return notices

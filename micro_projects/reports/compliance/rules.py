@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tuples import unpacks_until
 
 STEPS = (N_("提议"), N_("提议公开"), N_("商议"), N_("商议公开"), N_("决议"), N_("决议公开"))
 CHECKS = {
@@ -19,6 +20,7 @@ CHECKS = {
     "verified": (N_("日志核验通过"), N_("日志核验未通过")),
 }
 """Each check's label when it passes and when it fails."""
+BY_SUMMARY, BY_SESSION = N_("商议小结"), N_("议事会会议")
 IMPORTED = N_("导入项目，未在本系统办理")
 URGENT = N_("应急项目，不适用")
 AWAITS_RATIFICATION = N_("应急项目，待议事会追认")
@@ -39,6 +41,8 @@ class Cell:
     url: str
     at: datetime | None = None
     note: str = ""
+    form: str = ""
+    """How the step was held, where there is more than one way."""
 
     @property
     def failures(self) -> list[tuple[str, str]]:
@@ -52,7 +56,7 @@ class Cell:
 
 
 class Discussion(NamedTuple):
-    """A screening, council session or voting round."""
+    """A screening, council session, discussion summary or voting round."""
 
     url: str
     at: datetime
@@ -62,6 +66,7 @@ class Discussion(NamedTuple):
     """None if it has no log entry of its own."""
 
 
+@unpacks_until("unanswered")
 class Disclosure(NamedTuple):
     """A public notice, as far as it concerns one project."""
 
@@ -75,6 +80,7 @@ class Disclosure(NamedTuple):
     released_at: datetime | None = None
     unanswered: str = ""
     """The URL of an objection that still awaits its answer."""
+    is_summary: bool = False
 
 
 def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
@@ -85,6 +91,20 @@ def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
     if discussion.verified is not None:
         checks["verified"] = discussion.verified
     return Cell(checks, discussion.url, discussion.at)
+
+
+def check_deliberation(session: Discussion | None, notices: Sequence[Disclosure], project_url: str) -> Cell:
+    """Check the deliberation that counts: the later of the council's session and a summary among the D2 `notices`."""
+    held = [(session, BY_SESSION)] if session else []
+    held += [
+        (Discussion(notice.url, notice.published_at, verified=notice.verified), BY_SUMMARY)
+        for notice in notices
+        if notice.is_summary
+    ]
+    if not held:
+        return check_discussion(None, project_url)
+    discussion, form = max(held, key=lambda pair: pair[0].at)
+    return replace(check_discussion(discussion, project_url), form=form)
 
 
 def check_disclosure(

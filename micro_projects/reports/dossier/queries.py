@@ -103,6 +103,7 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
         and_(kind.in_(("project", "proposal")), subject.in_(ids)),
         and_(kind == "session", subject.in_(_select_sessions(project)), LogEntry.kind == "session.minutes"),
         and_(kind == "cycle", subject == project.cycle_id, objections.exists()),
+        and_(kind == "cycle", subject == project.cycle_id, LogEntry.kind == "deliberation.session_required"),
         *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
     )
     entries = db.session.scalars(select(LogEntry).where(condition))

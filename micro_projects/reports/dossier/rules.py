@@ -28,7 +28,7 @@ CHAPTERS = {
     "proposal": Chapter(N_("提案"), "approved", also=("proposal.opinion", "proposal.condition", "risk.")),
     "minutes": Chapter(N_("会议纪要"), "approved", ("session.minutes",)),
     "D1": Chapter(N_("提议公开"), "approved", ("notice.D1",)),
-    "D2": Chapter(N_("商议公开"), "approved", ("notice.D2",)),
+    "D2": Chapter(N_("商议公开"), "approved", ("notice.D2",), ("deliberation.session_required",)),
     "D3": Chapter(N_("决议公开"), "approved", ("notice.D3",)),
     "approval": Chapter(N_("立项"), "approved", ("proposal.approved", "notice.E8"), ("money.commit",)),
     "procurement": Chapter(

@@ -38,6 +38,13 @@ SIMPLIFIED = Group(
             when=(_ENABLED,),
         ),
         RuleSpec(
+            "open_discussion",
+            N_("以公开讨论代替商议会"),
+            N_("小额提案在网上和窗口讨论，由召集人写小结；召集人或三分之一的成员可以要求开会商议。"),
+            unit=YES,
+            when=(_ENABLED,),
+        ),
+        RuleSpec(
             "simplified_resolve_by",
             N_("简易程序由谁决议"),
             N_("小额项目由居民议事会记名表决，还是请居民用几天时间投票。"),

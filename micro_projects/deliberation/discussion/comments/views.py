@@ -25,7 +25,7 @@ from micro_projects.deliberation.discussion.photos import queries as discussion_
 from micro_projects.deliberation.discussion.questions import actions as question_actions
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.deliberation.discussion.questions import rules as question_rules
-from micro_projects.deliberation.discussion.questions.actions import may_answer
+from micro_projects.deliberation.discussion.questions.actions import may_answer, may_ask
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.word_diff import changes
@@ -54,7 +54,7 @@ def address(code: str) -> str:
 @allow("deliberation.read")
 def discussion(code: str) -> Any:
     """Show a proposal's comments and questions."""
-    return discussion_page(code, CommentOrQuestionForm())
+    return discussion_page(code, CommentOrQuestionForm(resident=request.args.get("resident")))
 
 
 @bp.post("/proposals/<code>/comments")
@@ -99,7 +99,7 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
     actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
     proposal, viewer = proposal_page.proposal, actor.person_id if actor else None
-    if not rules.may_speak(proposal.state):
+    if not may_ask(proposal, proposal_page.cycle):
         form.drop_questions()
     stance_filter = request.args.get("stance", "")
     stance = (
@@ -169,6 +169,7 @@ def _build_shared_context(
         "sheet": proposal_page,
         "proposal": proposal,
         "speaking": rules.may_speak(proposal.state),
+        "asking": may_ask(proposal, proposal_page.cycle),
         "commenting": rules.may_comment(proposal.state),
         "listed": actor is not None and actor.roll_entry(proposal.place_id) is not None,
         "worker": actor is not None and is_worker(actor, proposal.path),

@@ -11,6 +11,7 @@ from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.contributions import (
@@ -27,6 +28,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -49,6 +51,11 @@ LATE = {
 }
 
 
+def may_ask(proposal: Proposal, cycle: Cycle) -> bool:
+    """Return whether a proposal takes questions. An open discussion takes them from screening onwards."""
+    return rules.may_speak(proposal.state) or procedure.awaits_summary(proposal, cycle)
+
+
 def ask(
     by: Actor,
     proposal: Proposal,
@@ -64,12 +71,13 @@ def ask(
     A community worker passes a resident's roll `entry` to ask on their behalf.
     """
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
-    require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    cycle = proposal_queries.cycle_of(proposal)
+    require(may_ask(proposal, cycle), rules.NOT_DELIBERATING)
     words = clean_contribution(words, comment_rules.LONGEST)
     require(to_role in question_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
     author_id = get_author_id(by, proposal, entry)
     require(to_role != question_rules.AUTHOR or author_id != proposal.author_id, question_rules.OWN_PROPOSAL)
-    ruleset = proposal_queries.cycle_of(proposal).pack
+    ruleset = cycle.pack
     if entry is None:  # questions at the service counter are not rate-limited
         moderation_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, ruleset)
     row = Question(

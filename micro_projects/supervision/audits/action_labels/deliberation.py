@@ -29,6 +29,8 @@ WORDS = {
     "council.add_seat": N_("设立议事会席位"),
     "council.declare_interests": N_("声明利害关系"),
     "council.end_member": N_("议事会成员离任"),
+    "deliberation.summarise": N_("公开商议小结"),
+    "deliberation.request_session": N_("要求开会商议"),
     "deliberation.agenda_opinion": N_("居委会对议程提意见"),
     "deliberation.answer": N_("答复提问"),
     "deliberation.ask": N_("提问"),

@@ -1,0 +1,37 @@
+"""Notifications about open discussions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.council.summaries import queries
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
+from micro_projects.proposals.proposal import procedure
+from micro_projects.web.i18n.messages import build_message
+
+OPENED = N_("%(cycle)s的小额提案正在公开讨论，之后由召集人写小结。需要开会商议的，请在小结公开前提出。")
+REQUESTED = N_("有成员要求开会商议%(cycle)s的小额提案。您也认为需要的，请在小结公开前提出。")
+SESSION_REQUIRED = N_("%(cycle)s还没有小结的小额提案改为开会商议，由召集人通知开会。")
+PUBLISHED = N_("%(cycle)s的商议小结已经公开，公示期满后表决。")
+ADVANCED = N_("提案《%(title)s》的讨论已经结束，商议小结公示期满后交付表决。")
+
+
+def send_about_cycle(person_ids: Iterable[int], msgid: str, cycle: Cycle, now: datetime) -> None:
+    """Send a notification that links to the cycle's discussion page."""
+    url = "/c/{place}/{year}/summary".format(**cycle.url_args)
+    send_notification(sorted(person_ids), build_message(msgid, cycle=cycle.code), url, now)
+
+
+def announce_discussion(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
+    """Tell the council, when notice D1 is published, that it has to ask if it wants to deliberate in a session."""
+    if notice.kind == "D1" and notice.simplified and subjects:
+        cycle = cycle_queries.by_id(notice.cycle_id)
+        if procedure.closes_by_summary(cycle):
+            council = queries.load_council(cycle, now)
+            send_about_cycle(council.moderator_ids | council.member_ids, OPENED, cycle, now)

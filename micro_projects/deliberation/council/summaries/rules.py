@@ -1,0 +1,75 @@
+"""Pure rules of the open discussion: how long it lasts, what delays its summary and who may write it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Set
+from datetime import datetime, timedelta
+
+from micro_projects.community.places.calendar_rules import Calendar, add_working_days
+from micro_projects.kernel.refusal import N_, Refusal
+
+LONGEST_SUMMARY = 2000
+TIME_TO_REVISE = timedelta(days=2)
+"""How long the discussion outlasts notice D1, during which authors cannot amend or merge."""
+
+STATUSES = {
+    "ready": N_("可以写小结"),
+    "notice": N_("正在讨论，等提议公开生效"),
+    "running": N_("正在讨论"),
+    "held": N_("等异议办结或补充公示期满"),
+    "rerun": N_("异议成立，等提案人修改文本"),
+    "no_opinion": N_("等街道专员对这一版给出专业意见"),
+    "price": N_("价格超过上限，等提案人修改文本"),
+    "question": N_("等居民的提问得到答复"),
+    "merge": N_("等提案人答复合并建议"),
+    "missed": N_("没有赶上这一批的表决；附议保留，可以带到下一批"),
+}
+
+NOT_OPEN = Refusal(
+    "no_open_discussion",
+    N_("这一批现在没有等待小结的提案。"),
+    N_("小结可能已经公开，或者已经改为开会商议；请查看本页的最新情况。"),
+)
+NOT_READY = Refusal(
+    "summary_not_ready", N_("还没有可以写小结的提案。"), N_("本页列出了每件提案在等什么，请到时再写。")
+)
+NOT_YOUR_TURN = Refusal(
+    "summary_not_yours",
+    N_("这些提案的小结不能由您来写。"),
+    N_("小结由召集人写；召集人须回避或逾期的，由无须回避的成员写。也可以要求开会商议。"),
+    403,
+)
+ALREADY_REQUESTED = Refusal(
+    "deliberation_already_requested", N_("您已经要求过开会商议。"), N_("要求的成员达到三分之一，就改为开会。")
+)
+
+
+def compute_discussion_end(
+    began_at: datetime, written_at: datetime, notice_days: int, calendar: Calendar
+) -> datetime:
+    """Return the earliest time for a summary. An amended text stays open for as long as a notice."""
+    return max(began_at + TIME_TO_REVISE, add_working_days(written_at, notice_days, calendar))
+
+
+def find_wait(
+    ends_at: datetime, asked_at: datetime | None, offered_at: datetime | None, now: datetime
+) -> str:
+    """Return an assessed proposal's status, given its oldest pending question and merge offer.
+
+    Those raised after `ends_at` delay nothing, or one person could put the summary off for ever.
+    """
+    if now < ends_at:
+        return "running"
+    if asked_at and asked_at < ends_at:
+        return "question"
+    return "merge" if offered_at and offered_at < ends_at else "ready"
+
+
+def count_requests_needed(members: int) -> int:
+    """Return a third of the members, rounded up."""
+    return max(1, (members + 2) // 3)
+
+
+def needs_stand_in(moderator_ids: Set[int], recused_ids: Mapping[int, Set[int]]) -> bool:
+    """Return whether some proposal has no impartial moderator. `recused_ids` is keyed by proposal id."""
+    return any(moderator_ids <= person_ids for person_ids in recused_ids.values())

@@ -1,0 +1,87 @@
+"""The page of a batch's open discussion, with the summary form and the request for a session."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import render_template, url_for
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.council.blueprint import bp
+from micro_projects.deliberation.council.summaries import actions, queries, rules
+from micro_projects.deliberation.council.summaries.forms import SummaryForm
+from micro_projects.deliberation.discussion.comments import queries as comment_queries
+from micro_projects.kernel.batch import Slug
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import publish
+
+
+@bp.get("/c/<place>/<cycle:year>/summary")
+@allow("deliberation.read")
+def show_summary(place: str, year: Slug) -> str:
+    """Show what each proposal in open discussion waits for, and the summaries published so far."""
+    return _render_page(cycle_queries.cycle(place, year), SummaryForm())
+
+
+@bp.post("/c/<place>/<cycle:year>/summary")
+@allow("deliberation.summarise")
+def publish_summary(place: str, year: Slug) -> Any:
+    """Close the discussion and publish its summary."""
+    cycle, form = cycle_queries.cycle(place, year), SummaryForm()
+    return handle_form(
+        form,
+        lambda at: actions.publish_summary(get_actor(), cycle, form.text.data, at),
+        lambda refused: _render_page(cycle, form, refused),
+        url_for("council.show_summary", **cycle.url_args),
+        within=publish,
+    )
+
+
+@bp.post("/c/<place>/<cycle:year>/summary/request-session")
+@allow("deliberation.request_session")
+def request_deliberation(place: str, year: Slug) -> Any:
+    """Ask for a deliberation session."""
+    cycle = cycle_queries.cycle(place, year)
+    return handle_form(
+        None,
+        lambda at: actions.request_session(get_actor(), cycle, at),
+        lambda _refused: _render_page(cycle, SummaryForm()),
+        url_for("council.show_summary", **cycle.url_args),
+        within=publish,
+    )
+
+
+def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None) -> str:
+    """Render the page; only the council sees the forms."""
+    actor, rows = get_actor_or_none(), queries.list_open_proposals(cycle, now())
+    is_open = any(row.status != "missed" for row in rows)
+    context: dict[str, Any] = {"writers": None, "covered": []}
+    if actor and is_open and may(actor, "deliberation.summarise", cycle.place_id, cycle.path):
+        writers = queries.load_writers(cycle, rows, now())
+        context = {
+            "writers": writers,
+            "covered": writers.select_for(actor.id, rows),
+            "requester_ids": queries.list_requester_ids(cycle.id) & writers.council.member_ids,
+            "requests_needed": rules.count_requests_needed(len(writers.council.member_ids)),
+        }
+    return render_template(
+        "deliberation/council/summary.html",
+        place=place_queries.place(cycle.url_args["place"]),
+        cycle=cycle,
+        rows=rows,
+        is_open=is_open,
+        due_at=queries.find_summary_deadline(rows),
+        counts=comment_queries.arguments([row.proposal.id for row in rows]) if rows else {},
+        statuses=rules.STATUSES,
+        summaries=queries.list_summaries(cycle.id),
+        is_moderator=actor is not None and actor.holds(frozenset({"moderator"}), cycle.path),
+        form=form,
+        extra=format_refusal_lines(refused),
+        **context,
+    )
