@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.notice_queries import select_result_release_time
-from micro_projects.proposals.proposal.forms import DecisionForm
+from micro_projects.proposals.proposal.forms import ApprovalMeetingForm, DecisionForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.decision_actions import MOST_TEXT, Ruling, decide
 from micro_projects.web.forms import (
@@ -28,12 +28,9 @@ from micro_projects.web.forms import (
 )
 
 
-class SharedApprovalForm(Form):
+class SharedApprovalForm(ApprovalMeetingForm):
     """The meeting that decided on all the proposals."""
 
-    meeting_number = DecisionForm.meeting_number
-    meeting_on = DecisionForm.meeting_on
-    document = DecisionForm.document
     reason = StringField(
         _l("说明"),
         [at_most(MOST_TEXT), reject_personal_numbers],
@@ -56,7 +53,7 @@ class ApprovalTable(ProposalTable):
     """Approves or refuses the selected proposals."""
 
     title = N_("批量审定")
-    introduction = N_("同一次会议审定的提案，文号和日期只填一次。")
+    introduction = N_("一起审定的提案，共同的内容只填一次。")
     permission = "proposal.decide"
     record_endpoint = "proposals.decision"
     columns = (Column(N_("审定"), ("approved",), ("ground", "reason"), N_("依据和理由")),)
@@ -91,7 +88,8 @@ class ApprovalTable(ProposalTable):
 
     def validate(self) -> None:
         """Also require that the meeting took place after every ticked proposal was selected."""
-        if since := [row.record.state_since for row in self.selected if self.is_waiting(row.record)]:
+        since = [row.record.state_since for row in self.selected if self.is_waiting(row.record)]
+        if since and "meeting_on" in self.shared:
             between(self.shared.meeting_on, max(since), self.now)
         super().validate()
 
@@ -100,8 +98,7 @@ class ApprovalTable(ProposalTable):
         approved = form.approved.data == "yes"
         ruling = Ruling(
             approved,
-            self.shared.meeting_number.data,
-            self.shared.meeting_on.data,
+            *self.shared.read_meeting(now),
             form.reason.data or (approved and self.shared.reason.data) or "",
             ground=form.ground.data or None,
             file_id=self.attach(self.shared.document, N_("会议决定"), now, public=False),

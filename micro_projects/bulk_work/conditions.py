@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 
 from flask_babel import gettext as _
@@ -13,6 +13,7 @@ from wtforms.validators import Optional
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_choices
 from micro_projects.community.files.forms import UploadField
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.conditions import actions, queries, rules
 from micro_projects.proposals.conditions.forms import RiskForm
@@ -86,13 +87,77 @@ class ConditionRow(RowForm):
 
     def validate_consent(self, field: SelectField) -> None:
         """Reject a document that the chosen answer would silently discard."""
-        if field.data != "signed" and self[f"{field.short_name}_document"].form.signed_by.data:
+        document = f"{field.short_name}_document"
+        if field.data != "signed" and document in self and self[document].form.signed_by.data:
             raise ValidationError(_l("这一行填了文件，请选“有签字的文件”，或者清空签字人。"))
 
     validate_maintainer = validate_consent
 
 
-class ConditionTable(ProposalTable):
+class BaseConditionTable(ProposalTable):
+    """The shared forms, suggestions and saving of a table whose rows are `ConditionRow`s."""
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create one shared form per condition."""
+        self.risk = RiskForm(prefix="risk", meta={"csrf": False})
+        self.documents = {
+            "consent": DocumentForm(prefix="consent"),
+            "maintainer": CommitmentForm(prefix="maintainer"),
+        }
+        forms: dict[str, Form] = {"risk": self.risk, **self.documents}
+        return {_(rules.CONDITIONS[kind]): form for kind, form in forms.items()}
+
+    def suggest_answers(self, form: RowForm, proposal: Proposal, unanswered: Collection[str]) -> None:
+        """Offer "not applicable" where it is allowed, and suggest it where it is usual."""
+        form.suggest(risk="risk" in unanswered)
+        # The author may have left the category to screening.
+        categories = [proposal.kind] if proposal.kind else KINDS
+        for kind in rules.WRITTEN:
+            if not any(
+                rules.may_not_apply(kind, category, self.cycle.pack.by_kind) for category in categories
+            ):
+                form[kind].choices = [choice for choice in ANSWERS if choice.value != "none"]
+            elif kind in unanswered and (reason := rules.USUAL_REASONS.get((kind, proposal.kind))):
+                form.suggest(**{kind: "none", f"{kind}_note": reason})
+
+    def save_conditions(self, record: Proposal, form: RowForm, now: datetime) -> None:
+        """Record each condition that was answered."""
+        data = {name: value for name, value in form.data.items() if name not in form.skipped}
+        if data.get("risk"):
+            assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
+        for kind in rules.WRITTEN:
+            if data.get(kind) == "none":
+                actions.record_not_applicable(self.by, record, kind, data[f"{kind}_note"] or "", now)
+            elif data.get(kind) == "signed":
+                actions.record_promise(self.by, record, self._build_promise(kind, form, now), now)
+
+    def _build_promise(self, kind: str, form: RowForm, now: datetime) -> actions.Promise:
+        """Combine a row's fields with the shared ones, and attach the signed document."""
+        shared = self.documents[kind]
+        row_document = form[f"{kind}_document"].form if f"{kind}_document" in form else shared
+        # Another organisation never inherits the shared signature or document.
+        inherits = row_document.who.data in (None, "", shared.who.data)
+        fields = {
+            field.short_name: shared[field.short_name] if inherits and not field.data else field
+            for field in row_document
+        }
+        require(fields["party"].data and fields["who"].data, ISSUER_NEEDED)
+        note = form[f"{kind}_note"].data or ""
+        return actions.Promise(
+            kind,
+            fields["party"].data,
+            fields["who"].data,
+            conditions="" if note in rules.USUAL_REASONS.values() else note,
+            site=form.data.get("site") or "",
+            yearly_cost=form.data.get("yearly_cost"),
+            starts_on=fields["starts_on"].data if "starts_on" in fields else None,
+            signed_by=fields["signed_by"].data or "",
+            signed_on=fields["signed_on"].data,
+            file_id=self.attach(fields["document"], rules.CONDITIONS[kind], now, public=False),
+        )
+
+
+class ConditionTable(BaseConditionTable):
     """Records the conditions that each proposal still lacks."""
 
     title = N_("批量登记表决条件")
@@ -117,16 +182,6 @@ class ConditionTable(ProposalTable):
         ),
     )
 
-    def build_sections(self) -> Mapping[str, Form]:
-        """Create one shared form per condition."""
-        self.risk = RiskForm(prefix="risk", meta={"csrf": False})
-        self.documents = {
-            "consent": DocumentForm(prefix="consent"),
-            "maintainer": CommitmentForm(prefix="maintainer"),
-        }
-        forms: dict[str, Form] = {"risk": self.risk, **self.documents}
-        return {_(rules.CONDITIONS[kind]): form for kind, form in forms.items()}
-
     def list_needed_sections(self) -> Iterable[Form]:
         """Require the risk assessment only if a ticked row adopts it."""
         yield from self.documents.values()
@@ -146,7 +201,7 @@ class ConditionTable(ProposalTable):
 
     def is_waiting(self, record: Proposal) -> bool:
         """Return whether a condition is missing and can be recorded now."""
-        return record.state in rules.OPEN and bool(self.missing[record.id])
+        return rules.can_record(record.state, record.simplified) and bool(self.missing[record.id])
 
     def get_version(self, record: Proposal) -> str:
         """Also notice a condition that a colleague has recorded meanwhile."""
@@ -157,12 +212,7 @@ class ConditionTable(ProposalTable):
         form = ConditionRow(prefix=proposal.code)
         # An outdated or withdrawn answer needs a deliberate new one.
         unanswered = {kind for kind, state in self.missing[proposal.id].items() if state == "missing"}
-        form.suggest(risk="risk" in unanswered)
-        for kind in rules.WRITTEN:
-            if not rules.may_not_apply(kind, proposal.kind, self.cycle.pack.by_kind):
-                form[kind].choices = [choice for choice in ANSWERS if choice.value != "none"]
-            elif kind in unanswered and (reason := rules.USUAL_REASONS.get((kind, proposal.kind))):
-                form.suggest(**{kind: "none", f"{kind}_note": reason})
+        self.suggest_answers(form, proposal, unanswered)
         for kind in ROW_FIELDS.keys() - self.missing[proposal.id]:
             form.drop(*ROW_FIELDS[kind])
         return form
@@ -171,34 +221,4 @@ class ConditionTable(ProposalTable):
         """Record each condition that was answered."""
         data = form.data
         require(any(data.get(kind) for kind in ROW_FIELDS), EMPTY_ROW)
-        if data.get("risk"):
-            assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
-        for kind in rules.WRITTEN:
-            if data.get(kind) == "none":
-                actions.record_not_applicable(self.by, record, kind, data[f"{kind}_note"] or "", now)
-            elif data.get(kind) == "signed":
-                actions.record_promise(self.by, record, self._build_promise(kind, form, now), now)
-
-    def _build_promise(self, kind: str, form: RowForm, now: datetime) -> actions.Promise:
-        """Combine a row's fields with the shared ones, and attach the signed document."""
-        row_document, shared = form[f"{kind}_document"].form, self.documents[kind]
-        # Another organisation never inherits the shared signature or document.
-        inherits = row_document.who.data in (None, "", shared.who.data)
-        fields = {
-            field.short_name: shared[field.short_name] if inherits and not field.data else field
-            for field in row_document
-        }
-        require(fields["party"].data and fields["who"].data, ISSUER_NEEDED)
-        note = form[f"{kind}_note"].data or ""
-        return actions.Promise(
-            kind,
-            fields["party"].data,
-            fields["who"].data,
-            conditions="" if note in rules.USUAL_REASONS.values() else note,
-            site=form.data.get("site") or "",
-            yearly_cost=form.data.get("yearly_cost"),
-            starts_on=fields["starts_on"].data if "starts_on" in fields else None,
-            signed_by=fields["signed_by"].data or "",
-            signed_on=fields["signed_on"].data,
-            file_id=self.attach(fields["document"], rules.CONDITIONS[kind], now, public=False),
-        )
+        self.save_conditions(record, form, now)

@@ -11,7 +11,8 @@ from sqlalchemy import select
 
 from micro_projects.bulk_work.table import BulkTable, Row, RowForm
 from micro_projects.disclosure.boards.queries import boards
-from micro_projects.disclosure.forms import ReportPosted
+from micro_projects.disclosure.extensions.queries import load_last_extension_times
+from micro_projects.disclosure.forms import build_posting_form
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display
 from micro_projects.disclosure.notices.actions import report_posted
@@ -28,7 +29,7 @@ class PostingTable(BulkTable[Notice]):
     """Reports several notices with one photo of the board."""
 
     title = N_("批量登记张贴")
-    introduction = N_("贴在同一处的公示，拍一张都看得见的照片，一起登记。点编号可以打印。")
+    introduction = N_("贴在同一处的公示可以一起登记，共用一张照片。点编号可以打印。")
     permission = "notice.report_posted"
     record_endpoint = "notices.report_form"
     record_heading = N_("公示")
@@ -37,7 +38,7 @@ class PostingTable(BulkTable[Notice]):
     def build_sections(self) -> Mapping[str, Form]:
         """Create the form for the board and photo, suggesting the board used last."""
         self.boards = boards(self.cycle.place_id)
-        self.shared = ReportPosted(board=next(iter(self.boards), ""))
+        self.shared = build_posting_form(self.cycle.pack, next(iter(self.boards), ""))
         return {_("共同的内容"): self.shared}
 
     def load_records(self) -> Mapping[str, Notice]:
@@ -47,7 +48,9 @@ class PostingTable(BulkTable[Notice]):
         }
         query = select(Notice).where(Notice.cycle_id == self.cycle.id, Notice.ends_at.is_not(None))
         query = query.order_by(Notice.id.not_in(self.to_post), Notice.id)
-        return {notice.code: notice for notice in db.session.scalars(query)}
+        notices = db.session.scalars(query).all()
+        self.extended_at = load_last_extension_times([notice.id for notice in notices])
+        return {notice.code: notice for notice in notices}
 
     def is_waiting(self, record: Notice) -> bool:
         """Return whether the notice is running. One that is already posted may go on a second board."""
@@ -59,13 +62,18 @@ class PostingTable(BulkTable[Notice]):
 
     def build_row(self, record: Notice) -> Row[Notice]:
         """Create a notice's row."""
-        assert record.ends_at is not None
+        keep_until = display.get_keep_until(record, self.extended_at.get(record.id))
+        assert record.ends_at is not None and keep_until is not None
         return Row(
             record,
             record.code,
             display.title(record),
             url_for("notices.sheet", code=record.code),
-            _("到%(end)s为止", end=last_minute(record.ends_at)),
+            _(
+                "异议到%(end)s为止；张贴保留到%(keep)s",
+                end=last_minute(record.ends_at),
+                keep=last_minute(keep_until),
+            ),
             RowForm(prefix=record.code),
             "" if record.id in self.to_post else _("已经登记过张贴；又贴了一处的才勾选。"),
         )

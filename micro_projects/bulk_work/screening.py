@@ -1,8 +1,8 @@
-"""The screening table (P4). Under the simplified procedure it also records feasibility and price."""
+"""The screening table (P4). Under the simplified procedure it also records feasibility, price and conditions."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from flask_babel import gettext as _
@@ -11,21 +11,25 @@ from sqlalchemy import select
 from wtforms import SelectField, StringField
 from wtforms.validators import Optional
 
-from micro_projects.bulk_work.proposal_table import ProposalTable
+from micro_projects.bulk_work.conditions import ROW_FIELDS, BaseConditionTable, ConditionRow
 from micro_projects.bulk_work.table import Column, RowForm, build_choices
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.conditions.rules import ASPECTS, can_record
 from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.proposals.proposal.rules import LONGEST_TEXT, list_open_fields
+from micro_projects.web.access import may
 from micro_projects.web.forms import (
     Form,
     at_most,
     reject_personal_numbers,
 )
+
+_CONDITION_FIELDS = [name for names in ROW_FIELDS.values() for name in names]
 
 
 class SharedScreeningForm(Form):
@@ -39,7 +43,7 @@ class SharedScreeningForm(Form):
     )
 
 
-class ScreeningRow(RowForm):
+class ScreeningRow(ConditionRow):
     """One proposal's screening decision."""
 
     passed = SelectField(
@@ -56,23 +60,45 @@ class ScreeningRow(RowForm):
     )
 
 
-class ScreeningTable(ProposalTable):
+class ScreeningTable(BaseConditionTable):
     """Screens the proposals that have their seconders."""
 
     title = N_("批量初审")
-    introduction = N_("只看形式要件和负面清单，不评价好坏。适用简易程序的，可行性和价格一并登记。")
+    introduction = N_(
+        "只看形式要件和负面清单，不评价好坏。适用简易程序的，可行性、价格和表决条件一并登记；没有填的条件以后再补。"
+    )
     permission = "proposal.screen"
     record_endpoint = "proposals.screening"
     columns = (
-        Column(N_("初审"), ("passed",), ("ground", "reason"), N_("依据和理由")),
-        Column(N_("可行性"), ("feasible",)),
+        Column(N_("初审"), ("passed", "feasible"), ("ground", "reason"), N_("依据和理由")),
         Column(N_("类别和金额"), ("kind", "estimate", "price")),
+        Column(N_("风险和场地"), ("consent", "risk"), ("consent_note", "site"), N_("理由或场地")),
+        Column(N_("管养单位承诺"), ("maintainer",), ("maintainer_note", "yearly_cost"), N_("理由或费用")),
     )
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Create the form for the shared reason."""
+        """Create the forms for the shared reason and, if the user may record them now, the conditions."""
         self.shared = SharedScreeningForm()
-        return {_("共同的内容"): self.shared}
+        self.has_conditions = self.cycle.pack.procedure == "simplified" and may(
+            self.by, "proposal.condition", self.cycle.place_id, self.cycle.path
+        )
+        if not self.has_conditions:
+            return {_("共同的内容"): self.shared}
+        self.open_sections = 2
+        return {_("共同的内容"): self.shared, **super().build_sections()}
+
+    def list_needed_sections(self) -> Iterable[Form]:
+        """Require the whole risk assessment only once a part of it is filled in."""
+        yield self.shared
+        if self.has_conditions:
+            yield from self.documents.values()
+            if self._is_risk_entered():
+                yield self.risk
+
+    def _is_risk_entered(self) -> bool:
+        """Return whether anything was entered in the risk assessment."""
+        fields = [self.risk.who, *(field for aspect in ASPECTS for field in self.risk[aspect])]
+        return any(field.data and field.data != field.default for field in fields)
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the grounds for refusal that community staff have noted."""
@@ -89,7 +115,7 @@ class ScreeningTable(ProposalTable):
         return str(_("社区提示可能涉及：%(ground)s", ground=_(NEGATIVE_LIST[ground]))) if ground else ""
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Ask for what the author left open, and for feasibility and price where they are part of screening."""
+        """Ask for what the author left open, and for what the simplified procedure adds to screening."""
         form, open_fields = ScreeningRow(prefix=proposal.code), list_open_fields(proposal)
         ruleset = self.cycle.pack
         may_be_small = ruleset.procedure == "simplified" and proposal.estimate.fen <= ruleset.simplified_limit
@@ -100,6 +126,12 @@ class ScreeningTable(ProposalTable):
             "feasible": may_be_small,
         }
         form.drop(*(name for name, is_wanted in wanted.items() if not is_wanted))
+        if may_be_small and self.has_conditions:
+            self.suggest_answers(form, proposal, ROW_FIELDS)
+            # With a row's own documents, a full page would exceed the limit on form parts.
+            form.drop("consent_document", "maintainer_document")
+        else:
+            form.drop(*_CONDITION_FIELDS)
         return form
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
@@ -110,3 +142,8 @@ class ScreeningTable(ProposalTable):
         price = data.get("price", data.get("estimate"))
         review = Review(passed, reason or "", price, feasible, data["ground"] or None, data.get("kind") or "")
         review_proposal(self.by, record, review, now)
+        if not (self.has_conditions and feasible and can_record(record.state, record.simplified)):
+            form.skipped = _CONDITION_FIELDS
+        elif not self._is_risk_entered():
+            form.skipped = ROW_FIELDS["risk"]
+        self.save_conditions(record, form, now)

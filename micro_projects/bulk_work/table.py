@@ -49,6 +49,8 @@ class RowForm(Form):
         csrf = False
 
     version = HiddenField()
+    skipped: Sequence[str] = ()
+    """Fields that turned out not to apply when the row was saved. The preview leaves them out."""
 
     def drop(self, *names: str) -> None:
         """Remove fields that do not apply to this row's record."""
@@ -99,6 +101,8 @@ class BulkTable(ABC, Generic[Record]):
     record_heading: ClassVar[str]
     columns: ClassVar[Sequence[Column]] = ()
     needs_preview: ClassVar[bool] = True
+    open_sections = 1
+    """How many of the shared forms start unfolded."""
 
     def __init__(self, by: Actor, cycle: Cycle, now: datetime, page: int = 1) -> None:
         """Build the forms: for a page of the waiting records, or for the rows that were submitted."""

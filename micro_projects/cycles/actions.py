@@ -32,7 +32,9 @@ def require_valid_plan(
     proposing window has passed or the rules are invalid.
     """
     existing = queries.find(place.code, make_slug(year, batch))
-    require(existing is None or existing.state == "dropped", rules.CYCLE_EXISTS)
+    if existing is not None and existing.state != "dropped":
+        require(queries.is_setup_plan(place, existing), rules.CYCLE_EXISTS)
+        require(not hookspecs.check_on_agenda(existing.id), rules.ON_AGENDA)
     if batch > 1:
         approved = get_latest_batch(place, year, now).pack
         for name in rules.YEAR_RULES:
@@ -58,7 +60,7 @@ def plan(
 ) -> Cycle:
     """Create and return a planned cycle with its rules and phase dates, ready for the council's motion (C1).
 
-    A cycle of that year which the council rejected is reused and submitted again.
+    A cycle of that year which the council rejected is reused and submitted again; so is the wizard's plan.
     """
     permit(by, "cycle.plan", place.id, place.path)
     require_valid_plan(place, year, pack, dates, now, batch=batch)
@@ -77,13 +79,16 @@ def save_plan(
     by: Actor, place: Place, year: int, batch: int, pack_json: str, dates: Dates, now: datetime
 ) -> Cycle:
     """Store a planned cycle. The caller has checked the permission and the plan."""
-    dropped = queries.find(place.code, make_slug(year, batch))
-    if dropped is not None:
-        audit_trail.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
-        dropped.pack_json = pack_json
-        db.session.execute(delete(Phase).where(Phase.cycle_id == dropped.id))
-        _insert_phases(dropped, dates)
-        return dropped
+    existing = queries.find(place.code, make_slug(year, batch))
+    if existing is not None:
+        if existing.state == "planned":
+            audit_trail.write_audit_entry(by, "cycle.plan", existing.ref, now, year=year)
+        else:
+            audit_trail.apply_transition(existing, MACHINE, "replan", by=by, at=now, year=year)
+        existing.pack_json = pack_json
+        db.session.execute(delete(Phase).where(Phase.cycle_id == existing.id))
+        _insert_phases(existing, dates)
+        return existing
     subject = audit_trail.new_subject("cycle", f"{place.code}-{make_slug(year, batch)}", place.id, place.path)
     cycle = Cycle(
         id=subject.id,

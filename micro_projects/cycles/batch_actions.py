@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import actions, queries, rules
+from micro_projects.cycles import actions, hookspecs, queries, rules
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
@@ -18,9 +18,9 @@ from micro_projects.web.formatting import ZONE
 LONGEST_WINDOW = timedelta(days=180)
 
 
-def find_first_day(previous: Cycle, now: datetime) -> date:
-    """Return the day on which a batch opened now starts collecting: after its notice and the previous cut-off."""
-    notice_ends = place_queries.due_after(now, previous.pack.notice_days["C1"])
+def find_first_day(previous: Cycle, now: datetime, *, needs_notice: bool = True) -> date:
+    """Return the day on which a batch opened now starts collecting: after any notice and the previous cut-off."""
+    notice_ends = place_queries.due_after(now, previous.pack.notice_days["C1"]) if needs_notice else now
     return max(notice_ends, queries.phases(previous.id)["proposing"].ends_at or now).astimezone(ZONE).date()
 
 
@@ -28,11 +28,11 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     """Open and return the year's next batch, which takes proposals until the end of `cut_off`.
 
     It repeats the latest batch's rules and the spacing of its phases, so the council does not vote again. Rules and
-    dates still go on public notice.
+    dates still enter the public log.
     """
     permit(by, "cycle.open_batch", place.id, place.path)
     previous = actions.get_latest_batch(place, year, now)
-    starts = find_first_day(previous, now)
+    starts = find_first_day(previous, now, needs_notice=hookspecs.find_reusable_notice(previous) is None)
     first, last = starts + rules.LEAST_LEFT, starts + LONGEST_WINDOW
     require(first <= cut_off <= last, rules.WRONG_CUT_OFF, first=first.isoformat(), last=last.isoformat())
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from decimal import Decimal, InvalidOperation
 from typing import Any, NamedTuple
 
@@ -21,14 +21,14 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
+from micro_projects.cycles import schedule
+from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
 from micro_projects.cycles.ruleset.validation import Fault
-from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField
 
 _REQUIRED = InputRequired(_l("请填写这一项。"))
@@ -192,15 +192,18 @@ class PlanCycle(Form):
 
     def dates(self) -> dict[str, tuple[datetime, datetime | None]]:
         """Return each phase's (start, end) as local midnights. Only proposing has an end."""
-        return {
-            "proposing": (
-                midnight(self.proposing_from.data, ZONE),
-                midnight(self.proposing_to.data, ZONE, 1),
-            ),
-            "deliberating": (midnight(self.deliberating_from.data, ZONE), None),
-            "voting": (midnight(self.voting_from.data, ZONE), None),
-            "executing": (midnight(self.executing_from.data, ZONE), None),
-        }
+        return schedule.build_phases(self.data)
+
+    def check_schedule(self, earliest: date) -> bool:
+        """Attach an error to each date that cannot be met if proposing opens on `earliest`; return True if none."""
+        for field, first in ((self.proposing_from, earliest), (self.proposing_to, earliest + LEAST_LEFT)):
+            if field.data < first:
+                message = _l(
+                    "来不及：先要开会表决、公示规则，再留七天征集。请填%(day)s或以后的日期。",
+                    day=first.isoformat(),
+                )
+                field.errors = [*field.errors, message]
+        return not self.errors
 
 
 for _entry in ENTRIES.values():
@@ -220,18 +223,13 @@ class OpenCycle(Form):
     submit = SubmitField(_l("启动年度工作，公布规则"))
 
 
-LEAD = timedelta(days=14)
-"""The default minimum time between planning a cycle and the start of proposing."""
-
-
-def build_initial_data(year: int, today: date, pack: Ruleset | None = None) -> dict[str, Any]:
+def build_initial_data(
+    year: int, today: date, pack: Ruleset | None = None, earliest: date = date.min
+) -> dict[str, Any]:
     """Return the planning form's initial data: typical phase dates and the rules of `pack` (default rules if None)."""
-    first = max(today + LEAD, date(year, 1, 1))
-    days = [first + timedelta(days=offset) for offset in (0, 29, 44, 86, 120)]
-    names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
     return {
         "year": year,
-        **dict(zip(names, days, strict=True)),
+        **schedule.suggest_days(year, today, earliest),
         **dict(ruleset_to_form_data(pack or Ruleset())),
     }
 

@@ -43,6 +43,16 @@ def select_rule_pack_released() -> ColumnElement[bool]:
 
 
 @Hook
+def find_reusable_notice(cycle: Cycle, /) -> str | None:
+    """Return the code of the notice that lets a batch with this cycle's rules start without a notice period."""
+
+
+@Hook
+def check_on_agenda(subject_id: int, /) -> bool:
+    """Return whether a council session that is convened or under way has the subject on its agenda."""
+
+
+@Hook
 def check_year_closed(cycle_id: int, /) -> bool:
     """Return whether the accounts of the cycle's year are closed."""
 

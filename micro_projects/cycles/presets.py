@@ -21,6 +21,8 @@ class Preset:
 _BASE = Ruleset(
     open_discussion=True,
     by_kind=True,
+    posting_photo_optional=True,
+    skip_repeated_notice=True,
     small_repairs=True,
 )
 """What every preset switches on."""

@@ -80,6 +80,11 @@ def is_year_over(cycle: Cycle, now: datetime) -> bool:
     return now.astimezone(ZONE).year > cycle.year or (cycle.state == "ended" and check_year_closed(cycle.id))
 
 
+def is_setup_plan(place: Place, cycle: Cycle) -> bool:
+    """Return whether this is the plan that the setup wizard prepared, which can be edited until it is adopted."""
+    return bool(place.preset) and cycle.state == "planned" and find_in_force(place.id) is None
+
+
 def get_next_batch_number(place_id: int, year: int) -> int:
     """Return the number of the year's next batch. The number of a batch that the council rejected is reused."""
     return 1 + max(

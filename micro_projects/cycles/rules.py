@@ -49,6 +49,11 @@ NEEDED = {
 
 NO_CYCLE = Refusal("no_cycle", N_("没有这个年度。"), N_("请从社区主页选择年份。"), 404)
 CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年度已经建好。"), N_("请打开已有的年度。"))
+ON_AGENDA = Refusal(
+    "plan_on_agenda",
+    N_("这份计划已经列入会议议程，不能修改。"),
+    N_("请召集人先取消会议，改好以后再通知开会。"),
+)
 WRONG_PHASES = Refusal(
     "wrong_phases",
     N_("阶段的日期先后不对。"),

@@ -232,7 +232,7 @@ def _compute_proposing_progress(
     `window` is the proposing period and `ruleset_notice` the public notice of the cycle rules.
     """
     starts, ends = window
-    if ruleset_notice is not None and not ruleset_notice.passed:
+    if ruleset_notice is not None and ruleset_notice.ends_at is not None and not ruleset_notice.passed:
         return _compute_notice_progress(ruleset_notice, BEFORE, "pack", now)
     if now < starts:
         return CycleProgress(BEFORE, "soon", starts)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import timedelta
 from itertools import count
 from typing import Any
 
@@ -10,16 +11,16 @@ from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import actions, plan_form_help, queries
+from micro_projects.cycles import actions, plan_form_help, queries, schedule
 from micro_projects.cycles.blueprint import bp
-from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, build_initial_data
+from micro_projects.cycles.forms import OpenCycle, PlanCycle, build_initial_data, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.presets import build_ruleset
+from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset
 from micro_projects.cycles.ruleset import display, validation
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import get_actor, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
@@ -45,19 +46,46 @@ def _get_permitted_community(place: str) -> Place:
 
 def _build_plan_form(community: Place) -> PlanCycle:
     """Build the cycle planning form for the next year without a cycle, prefilled from the rejected or previous
-    cycle and overlaid with any submitted data.
+    cycle and overlaid with any submitted data. While the wizard's plan awaits adoption, the form edits that.
     """
     today = now().astimezone(ZONE).date()
-    if budget_year := _get_batch_year():
-        previous = actions.get_latest_batch(community, budget_year, now())
-        return PlanCycle(data=build_initial_data(budget_year, today, previous.pack))
-    taken_years = {cycle.year for cycle in queries.of_place(community.id) if cycle.state != "dropped"}
-    year = next(candidate for candidate in count((today + LEAD).year) if candidate not in taken_years)
-    last_cycle = queries.find(community.code, year) or queries.before(community.id, year)
-    preset_ruleset = (
-        build_ruleset(community.preset, community.first_budget) if community.preset else build_ruleset()
+    cycles = queries.of_place(community.id)
+    if year := _get_batch_year():
+        ruleset = actions.get_latest_batch(community, year, now()).pack
+    elif cycles and queries.is_setup_plan(community, cycles[0]):
+        return PlanCycle(data=_read_plan(cycles[0]))
+    else:
+        taken_years = {cycle.year for cycle in cycles if cycle.state != "dropped"}
+        year = next(
+            candidate for candidate in count((today + schedule.LEAD).year) if candidate not in taken_years
+        )
+        earlier = (
+            cycle
+            for cycle in cycles
+            if (cycle.year, cycle.batch) == (year, 1) or (cycle.pack_hash and cycle.year < year)
+        )
+        preset = build_ruleset(community.preset or DEFAULT_PRESET, community.first_budget)
+        ruleset = next((cycle.pack for cycle in earlier), preset)
+    earliest = schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now())
+    return PlanCycle(data=build_initial_data(year, today, ruleset, earliest))
+
+
+def _read_plan(cycle: Cycle) -> dict[str, Any]:
+    """Return a planned cycle's dates and rules as form data."""
+    data = {"year": cycle.year, **dict(ruleset_to_form_data(cycle.pack))}
+    for name, phase in queries.phases(cycle.id).items():
+        data[f"{name}_from"] = phase.starts_at.astimezone(ZONE).date()
+        if phase.ends_at:
+            data[f"{name}_to"] = phase.ends_at.astimezone(ZONE).date() - timedelta(days=1)
+    return data
+
+
+@bp.app_template_global()
+def may_edit_plan(place: Place, cycle: Cycle) -> bool:
+    """Return whether the current user can change a cycle's plan."""
+    return may(get_actor_or_none(), "cycle.plan", place.id, place.path) and queries.is_setup_plan(
+        place, cycle
     )
-    return PlanCycle(data=build_initial_data(year, today, last_cycle.pack if last_cycle else preset_ruleset))
 
 
 def _get_batch_year() -> int | None:
@@ -102,8 +130,11 @@ def plan_post(place: str) -> Any:
     planned = (community, form.year.data, form.pack(), form.dates())
     batch = _get_batch(form, community)
     try:
+        actions.require_valid_plan(*planned, now(), batch=batch)
+        earliest = schedule.find_earliest_start(form.pack(), queries.ruleset_of(community.id), now())
+        if not form.check_schedule(earliest):
+            return _render_plan_page(form, community), 422
         if not form.confirm.data:
-            actions.require_valid_plan(*planned, now(), batch=batch)
             return _render_preview(form, community)
         with begin_write() as at:
             cycle = actions.plan(get_actor(), *planned, at, batch=batch)

@@ -7,7 +7,6 @@ from datetime import timedelta
 
 from micro_projects.demo import proposing
 from micro_projects.demo.ideas import Idea
-from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
 from micro_projects.web.formatting import ZONE
 
@@ -44,7 +43,6 @@ WAITING = (
 )
 WINDOW = timedelta(days=60)
 """Long enough that the second batch is still collecting when visitors arrive."""
-BOARD = "社区公告栏"
 
 
 def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
@@ -55,16 +53,10 @@ def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
 
 
 def open_second_batch(stage: Stage, base: str) -> None:
-    """Demo step: open the next batch with one form and post its notice (C1)."""
+    """Demo step: open the next batch with one form (C1)."""
     cut_off = (stage.clock.at + WINDOW).astimezone(ZONE)
     page = stage.by("moderator").submit(f"{base}/batches/new", cut_off=f"{cut_off:%Y-%m-%d}")
     stage.step("C1", "沿用规则开启第2批", page)
-    notice = f"{stage.cast.code}-{page.path.rpartition('/')[2]}-C1"
-    stage.go(stage.clock.at + timedelta(minutes=10))  # time to sign and print it
-    photo = {"photo": ("board.jpg", picture(notice, 0), "image/jpeg")}
-    stage.by("worker1").submit(
-        f"/notices/{notice}/report", files=photo, board=BOARD, photo_alt=f"贴在{BOARD}的公示"
-    )
 
 
 def close_year(stage: Stage, base: str) -> None:

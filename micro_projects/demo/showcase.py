@@ -105,14 +105,13 @@ def _collect_third_batch(stage: Stage, present: datetime) -> None:
 
 
 def _open_next_batch(stage: Stage, cut_off: datetime) -> Year:
-    """Open the year's next batch, complete the notice of its rules and return its script."""
+    """Open the year's next batch and return its script."""
     batch = Year(stage, stage.clock.at.astimezone(ZONE).year)
     page = stage.by("moderator").submit(
         f"{batch.base}/batches/new", cut_off=f"{cut_off.astimezone(ZONE):%Y-%m-%d}"
     )
     stage.step("C1", "沿用规则开启下一批", page)
     batch.base, batch.code = page.path, f"{batch.place}-{page.path.rpartition('/')[2]}"
-    proposing.see_through(stage, f"{batch.code}-C1")
     return batch
 
 

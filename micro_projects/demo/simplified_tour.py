@@ -32,7 +32,7 @@ class TourResult:
     staff_submissions_to_approval: int
     staff_submissions_to_settlement: int
     staff_submissions_to_open_year: int
-    """Adopting and disclosing the rules, which happens once a year and precedes the batch."""
+    """Adopting and disclosing a ready plan, which happens once a year and precedes the batch."""
     staff_sign_ins: int
     """Not included in the submissions."""
     proposals: int
@@ -105,5 +105,9 @@ def _list_staff_posts(stage: Stage) -> list[tuple[str, str]]:
 
 
 def _count_submissions(stage: Stage) -> Counter[str]:
-    """Count the staff's POSTs so far by "login path", without sign-ins."""
-    return Counter(f"{login} {path}" for login, path in _list_staff_posts(stage) if path != "/sign-in")
+    """Count the staff's POSTs so far by "login path", without sign-ins and the drafting of the year's plan."""
+    return Counter(
+        f"{login} {path}"
+        for login, path in _list_staff_posts(stage)
+        if not path.endswith(("/sign-in", "/cycles/new"))
+    )

@@ -64,10 +64,10 @@ class SmallBatch:
         """Take the proposals through screening, discussion, one session and the three notices to approval (P4–P14)."""
         stage, officer = self.stage, self.stage.by("officer")
         prices = {f"{code}-price": "4500" for code in self.proposals[1:2]}
-        page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices)
-        stage.step("P4", "一张表登记初审、可行性和价格", page)
+        risk = {"risk-who": "社区工作站", **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS}}
+        page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices, **risk)
+        stage.step("P4", "一张表登记初审、可行性、价格和表决条件", page)
         self._discuss()
-        self._record_conditions()
         stage.step("P12", "商议公开生效，议事会记名表决", self._meet_after("D2"))
         stage.step("P13", "决议公开生效", proposing.see_through(stage, f"{self.code}-D3"))
         stage.to_hour(15)
@@ -125,12 +125,6 @@ class SmallBatch:
         )
         stage.by("council01").submit(f"{session}/paper/review", "/paper/confirm")
         stage.go(stage.clock.at + timedelta(minutes=5))
-
-    def _record_conditions(self) -> None:
-        """Record one risk assessment for all proposals; consent and maintenance do not apply to them (P10)."""
-        risk = {"risk-who": "社区工作站", **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS}}
-        page = self.stage.by("worker1").submit(f"/bulk/{self.code}/conditions", "/conditions", None, **risk)
-        self.stage.step("P10", "一张表登记表决条件", page)
 
     def _today(self) -> str:
         """Return the simulated local date as a form value."""

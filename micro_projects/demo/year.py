@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime, time, timedelta
 
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.schedule import find_earliest_start
 from micro_projects.demo import (
     banking,
     batches,
@@ -91,6 +93,10 @@ class Year:
     def plan_cycle(self) -> None:
         """Demo step: put the cycle's plan before the council (C1)."""
         stage = self.stage
+        days = {name: f"{self._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()}
+        with stage.app.app_context():  # holidays lengthen the notice of the rules
+            earliest = find_earliest_start(Ruleset(), Ruleset(), stage.clock.at)
+        days["proposing_from"] = max(days["proposing_from"], earliest.isoformat())
         plan = stage.by("moderator").submit(
             f"/c/{self.place}/cycles/new",
             year=str(self.year),
@@ -99,7 +105,7 @@ class Year:
             procedure="standard",
             by_kind="",
             preview="1",
-            **{name: f"{self._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()},
+            **days,
         )
         page = stage.by("moderator").send(plan, confirm="1")
         stage.step("C1", "年度方案提交议事会", page)

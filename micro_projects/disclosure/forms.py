@@ -20,6 +20,7 @@ from wtforms import (
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -122,6 +123,18 @@ class ReportPosted(Form):
     photo = PhotoField(_l("张贴后的照片"), [required(_l("请附一张贴好以后的照片。"))])
     photo_alt = AltField(of="photo")
     submit = SubmitField(_l("登记已张贴"))
+
+
+class OptionalPhotoPostingForm(ReportPosted):
+    """The posting form under rules that make the photo optional."""
+
+    photo = PhotoField(_l("张贴后的照片"))
+    photo_alt = AltField(of="photo")  # declared again, to stay after the photo
+
+
+def build_posting_form(ruleset: Ruleset, board: str = "") -> ReportPosted:
+    """Return the posting form that suits a batch's rules."""
+    return (OptionalPhotoPostingForm if ruleset.posting_photo_optional else ReportPosted)(board=board)
 
 
 class DamageReportForm(Form):

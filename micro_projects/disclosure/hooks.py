@@ -19,7 +19,7 @@ from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, RandomDraw
-from micro_projects.disclosure.notices import actions, preview_page
+from micro_projects.disclosure.notices import actions, preview_page, repeated_rules
 from micro_projects.disclosure.objections import handler_assignment
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
@@ -35,20 +35,28 @@ PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(po
 LATER_PACK = N_(
     "%(year)d年第%(batch)d批民生微实事的日程和实施细则公示：使用全年还没有安排的资金，任何名册内居民都可以提出异议。"
 )
+REPEATED_RULES = N_(
+    "%(year)d年第%(batch)d批民生微实事的日程公布：实施细则与已经生效的公示%(notice)s相同，不再张贴，不设公示期。"
+)
 
 
 def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
     """Post notice C1: the cycle's frozen rules in full, with their hash. `supersedes` is the notice it corrects."""
     assert cycle.pack_hash is not None
     answer = objection_queries.upheld_answer(supersedes.id, cycle.id) if supersedes else None
+    reused = None
+    if cycle.batch == 1:
+        summary = build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool))
+    elif not supersedes and (reused := repeated_rules.find_reusable_notice(cycle)):
+        summary = build_message(REPEATED_RULES, year=cycle.year, batch=cycle.batch, notice=reused)
+    else:
+        summary = build_message(LATER_PACK, year=cycle.year, batch=cycle.batch)
     actions.post_notice(
         by,
         "C1",
         cycle.subject,
         [cycle.ref],
-        build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool))
-        if cycle.batch == 1
-        else build_message(LATER_PACK, year=cycle.year, batch=cycle.batch),
+        summary,
         now,
         facts={
             "cycle": cycle.code,
@@ -60,6 +68,7 @@ def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Noti
             **({"correction": redactable_parts.mark_user_text(answer)} if answer else {}),
         },
         supersedes=supersedes,
+        with_period=reused is None,
         reason_code="fact" if supersedes else None,
     )
 
@@ -88,6 +97,7 @@ BINDINGS = (
     inbox_hookspecs.select_message_withheld.bind(sentence_withheld),
     web_hookspecs.list_desk_items.bind("notices", tasks.items),
     web_hookspecs.render_disclosure_preview.bind(preview_page.page),
+    cycle_hookspecs.find_reusable_notice.bind(repeated_rules.find_reusable_notice),
     cycle_hookspecs.cycle_opened.bind(post_ruleset_notice),
     cycle_hookspecs.cycle_opened.bind(event_listeners.cycle_opened),
     cycle_hookspecs.cycle_postponed.bind(event_listeners.cycle_postponed),

@@ -11,13 +11,14 @@ from flask import jsonify, redirect, render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.boards import rules as board_rules
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.facts.part_labels import part_name
-from micro_projects.disclosure.forms import ReportPosted
+from micro_projects.disclosure.forms import ReportPosted, build_posting_form
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.notices import actions, display, page_queries
@@ -48,6 +49,7 @@ def notice(code: str) -> Any:
     objections = objection_queries.of_notice(page.notice.id)
     parts = page_queries.parts(page.entry)
     facts = page_queries.facts_of(parts)
+    extensions = extension_queries.of_notice(page.notice.id)
     state = display.state(page.notice, subjects, bool(reports), at)
     return render_template(
         "disclosure/notice.html",
@@ -74,7 +76,8 @@ def notice(code: str) -> Any:
             for objection, subject in objections
             if objection.state in objection_rules.OPEN
         ],
-        extensions=extension_queries.of_notice(page.notice.id),
+        extensions=extensions,
+        keep_until=display.get_keep_until(page.notice, extensions[-1].at if extensions else None),
         words=objection_rules,
         reports=reports,
         down_words=board_rules.WHAT,
@@ -124,14 +127,16 @@ def of_place(place: str) -> Any:
 @allow("notice.report_posted")
 def report_form(code: str) -> Any:
     """Show the form on which a worker reports posting a notice on a board."""
-    return _render_report_form(queries.notice(code), ReportPosted())
+    page = page_queries.load_notice_page(code)
+    return _render_report_form(page, build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack))
 
 
 @bp.post("/notices/<code>/report")
 @allow("notice.report_posted")
 def report(code: str) -> Any:
     """Record that a notice was posted on a board, with the uploaded photo."""
-    notice_row, form = queries.notice(code), ReportPosted()
+    page = page_queries.load_notice_page(code)
+    notice_row, form = page.notice, build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack)
 
     def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""
@@ -141,7 +146,7 @@ def report(code: str) -> Any:
     return handle_form(
         form,
         record_posting,
-        lambda refused: _render_report_form(notice_row, form, refused),
+        lambda refused: _render_report_form(page, form, refused),
         url_for("notices.notice", code=code),
         within=partial(publish, optional=True),
     )
@@ -161,22 +166,24 @@ def _attach_posting_photo(form: ReportPosted, notice_row: Any, at: Any) -> int |
     ).id
 
 
-def _render_report_form(notice_row: Any, form: ReportPosted, refused: Refused | None = None) -> str:
+def _render_report_form(
+    page: page_queries.NoticePage, form: ReportPosted, refused: Refused | None = None
+) -> str:
     """Render the posting report form for a notice. Raises `Refused` without permission."""
+    notice_row = page.notice
     require(may(get_actor(), "notice.report_posted", notice_row.place_id, notice_row.path), NOT_ALLOWED)
+    extended_at = extension_queries.load_last_extension_times([notice_row.id]).get(notice_row.id)
     extra = format_refusal_lines(refused)
     return render_template(
         "disclosure/report.html",
         notice=notice_row,
         form=form,
         extra=extra,
+        keep_until=display.get_keep_until(notice_row, extended_at),
         title=display.title(notice_row),
         boards=board_queries.boards(notice_row.place_id),
         sheets=printout_queries.forms_made(notice_row.id),
-        lacking=[
-            f"{char}（U+{ord(char):04X}）"
-            for char in printout_data.find_unprintable_chars(page_queries.load_notice_page(notice_row.code))
-        ],
+        lacking=[f"{char}（U+{ord(char):04X}）" for char in printout_data.find_unprintable_chars(page)],
     )
 
 

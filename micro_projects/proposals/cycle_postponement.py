@@ -27,10 +27,13 @@ _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
 
 
 def is_ruleset_in_effect() -> ColumnElement[bool]:
-    """Build the SQL condition that the public notice of a cycle's rules has ended and released it, which allows
-    proposals.
+    """Build the SQL condition that the public notice of a cycle's rules has ended and released it, or needed no
+    period. This allows proposals.
     """
-    is_released = NoticeSubject.released_at.is_not(None)
+    has_no_period = exists().where(
+        Notice.id == NoticeSubject.notice_id, Notice.kind == "C1", Notice.ends_at.is_(None)
+    )
+    is_released = NoticeSubject.released_at.is_not(None) | has_no_period.correlate(NoticeSubject)
     return exists().where(NoticeSubject.subject_id == Cycle.id, is_released).correlate(Cycle)
 
 

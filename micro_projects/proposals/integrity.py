@@ -24,6 +24,7 @@ from micro_projects.proposals.proposal.models import (
 )
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.proposals.similar.models import SimilarTerm
+from micro_projects.web import sole_community
 
 SECONDS, TEXT, SILENCE = "1 seconds", "3 text", "11 silence"
 SIMILAR, LISTED = "similar", "listed"
@@ -149,13 +150,14 @@ def _iter_log_facts(*kinds: str) -> Iterator[tuple[str, Any]]:
 
 
 def check_explicit_decisions() -> Iterator[Finding]:
-    """Yield a finding for each approved or refused proposal that lacks a decision with a meeting number."""
+    """Yield a finding for each approved or refused proposal that lacks a decision, or its required meeting number."""
     for state, approved in (("approved", True), ("refused", False), ("refused_finally", False)):
         decided = exists().where(
             Decision.proposal_id == Proposal.id,
             Decision.approved.is_(approved),
-            Decision.meeting_number != "",
         )
+        if not sole_community.get().standalone:
+            decided = decided.where(Decision.meeting_number != "")
         query = select(SubjectRow.code).join(Proposal, Proposal.id == SubjectRow.id)
         for code in db.session.scalars(query.where(Proposal.state == state, ~decided)):
             yield Finding(SILENCE, f"proposal {code} is {state}, but no such decision is recorded")

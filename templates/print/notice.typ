@@ -14,6 +14,7 @@
     v(-0.25em)
     words(d.period.count)
     if d.period.law != "" { linebreak(); text(size: 0.9em, fill: soft, words(d.period.law)) }
+    if "keep" in d.period { linebreak(); heavy(weight: 0.25pt, words(d.period.keep)) }
   })
   block(breakable: paper == "large", {
     heading(level: 2, "有不同意见怎么提")

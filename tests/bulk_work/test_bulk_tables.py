@@ -128,6 +128,21 @@ def test_simplified_screening_also_prices_and_fills_open_fields(app, story):
     typed = {f"{FIRST}-price": "1.5万", f"{SECOND}-kind": "service", f"{SECOND}-estimate": "6000"}
     Person(app, "officer").press(URL + "screening", SUBMIT, **typed)
     assert [opinion_queries.price(p.id) for p in both] == [Money.yuan(15_000), Money.yuan(6_000)]
+    assert all("risk" in condition_queries.unmet(proposal) for proposal in both)
+
+
+@pytest.mark.each_database
+def test_screening_records_conditions_of_proposals_that_stay_simplified(app, story):
+    story.begin(Ruleset(procedure="simplified", by_kind=True))
+    small, repriced = story.seconded(), story.seconded(replace(TEXT, title="买音响"), "resident02")
+    officer = Person(app, "officer")
+    officer.client.confirms = False
+    page = officer.press(URL + "screening", SUBMIT, 422, **{"risk-who": "工作站", f"{SECOND}-price": "25000"})
+    preview = officer.press(page, SUBMIT, **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS})
+    assert preview.text.count("采用上面的评估") == 1
+    officer.press(preview, "确认公开")
+    assert condition_queries.unmet(small) == []
+    assert condition_queries.unmet(repriced) == ["risk", "legality", "consent", "maintainer"]
 
 
 @pytest.mark.integration

@@ -142,6 +142,8 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
         ({"year": "2026", "days_d2": "25"}, "要比“公示工作日”长"),
         ({"proposing_to": "2026-02-30"}, "请填写像 2026-03-02 这样的日期"),
         ({"proposing_to": "2026-03-01", "proposing_from": "2026-02-02"}, "已经过去"),
+        ({"proposing_from": "2026-03-12"}, "请填2026-03-13或以后"),
+        ({"proposing_from": "2026-03-13", "proposing_to": "2026-03-19"}, "请填2026-03-20或以后"),
         ({"voting_from": "2026-05-01"}, "先后不对"),
         ({"rule": "whoever"}, "Not a valid choice"),
     ],
@@ -264,3 +266,10 @@ def test_planned_cycle_does_not_hide_running_one_and_is_translated(client, app, 
     form = page.partition('data-draft="cycle')[2].partition("</form>")[0]
     assert 'name="quorum"' in form
     assert not re.findall(r"[\u4e00-\u9fff]+", form)
+
+
+def test_suggested_dates_allow_for_holidays(client, founded, clock):
+    clock.forward(timedelta(days=206))  # 24 September, before Mid-Autumn and National Day
+    sign_in(client, "moderator")
+    first = re.search(r'name="proposing_from"[^>]*value="([^"]+)"', client.get(NEW).text)[1]
+    assert first == "2026-10-10"

@@ -33,6 +33,7 @@ def test_the_simplified_tour_meets_its_targets():
     done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-2000:]
     result = json.loads(done.stdout)
+    assert result["staff_submissions_to_open_year"] <= 10
     assert (result["approved"], result["doctor_findings"], result["verify_findings"]) == (10, [], [])
     assert result["days_to_approval"] <= 25
     assert result["staff_submissions_to_approval"] <= 35

@@ -100,8 +100,10 @@ def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, cloc
     council.see_through(f"{CYCLE}-D2")
     council.sitting()
     council.see_through(f"{CYCLE}-D3")
-    meeting = {"meeting_number": "1号", "meeting_on": f"{clock.at:%Y-%m-%d}"}
-    approver.submit(f"/proposals/{code}/decision", approved="yes", reason="程序完备。", **meeting)
+    for form in (f"/proposals/{code}/decision", f"/bulk/{CYCLE}/approval"):
+        assert 'name="meeting_' not in approver.get(form).text
+    decided = approver.submit(f"/proposals/{code}/decision", approved="yes", reason="程序完备。")
+    assert "会议文号" not in decided.text
     council.import_project()
     council.wait(1)
 

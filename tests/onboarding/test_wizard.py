@@ -47,6 +47,23 @@ def test_wizard_creates_one_community_and_no_district(app, client):
     assert client.post("/start/community", data=ANSWERS).status_code == 409
 
 
+def test_wizard_leaves_a_plan_that_can_be_edited_until_the_council_is_convened(app):
+    moderator, form = run_wizard(app), f"/c/{PLACE}/cycles/new"
+    assert "修改年度计划" in moderator.get(f"/c/{PLACE}/2026").text
+    assert moderator.submit(moderator.submit(form, seconders="3", preview="1"), confirm="1").path.endswith(
+        "/2026"
+    )
+    plan = moderator.get(form).form(names=frozenset({"pool"})).values
+    assert plan["seconders"] + plan["proposing_from"] + plan["proposing_to"] == [
+        "3",
+        "2026-03-16",
+        "2026-04-14",
+    ]
+    session = moderator.submit(f"/c/{PLACE}/sessions/new", starts_at="2026-03-06T19:00", venue="活动室")
+    assert "启动2026年度" in session.text
+    assert "已经列入会议议程" in moderator.client.post(form, data=plan | {"confirm": "1"}).text
+
+
 def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
     assert client.post("/start/community", data=ANSWERS).status_code == 403
     client.post("/start", data={"code": setup_code.new_code()})

@@ -33,6 +33,8 @@ _IMPLIED: dict[str, Any] = {
 """What frozen rules mean if they do not mention these. Never change a value: stored cycles depend on it."""
 _OMITTED: dict[str, Any] = {
     "open_discussion": False,
+    "posting_photo_optional": False,
+    "skip_repeated_notice": False,
     "small_repairs": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
@@ -145,6 +147,8 @@ class Ruleset:
     simplified_resolve_by: str = "council"
     simplified_round_days: int = 3
     by_kind: bool = False
+    posting_photo_optional: bool = False
+    skip_repeated_notice: bool = False
     small_repairs: bool = False
     open_discussion: bool = False
 

@@ -87,6 +87,15 @@ def decided_in_office(subject_id: int, now: datetime) -> bool:
     return db.session.scalar(query.where(Motion.state_since == now).limit(1)) is not None
 
 
+def is_on_agenda(subject_id: int) -> bool:
+    """Return whether a session that is convened or under way has the subject on its agenda."""
+    query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
+    query = query.where(
+        AgendaItem.subject_id == subject_id, CouncilSession.state.in_(("convened", "checking_in", "open"))
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def minuted_elsewhere(subject: IsSubject) -> bool:
     """Return whether the subject is on the agenda of an open session that belongs to a different cycle."""
     query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
@@ -135,6 +144,7 @@ BINDINGS = (
     audit_trail_hookspecs.find_interested_people.bind("session", interested),
     disclosure_hookspecs.list_council_members.bind(panel_members),
     proposal_hookspecs.check_council_vote_running.bind(being_voted_on),
+    cycle_hookspecs.check_on_agenda.bind(is_on_agenda),
     proposal_hookspecs.check_decided_by_office.bind(decided_in_office),
     proposal_hookspecs.select_office_deadline.bind(select_with_office),
     proposal_hookspecs.check_minuted_in_other_cycle.bind(minuted_elsewhere),

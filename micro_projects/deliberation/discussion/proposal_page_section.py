@@ -95,5 +95,5 @@ def _render_comments(proposal: Proposal, now: datetime) -> Markup:
 
 def _may_record(actor: Actor | None, proposal: Proposal) -> bool:
     """Return whether the actor may record ballot conditions for the proposal in its current state."""
-    recording = proposal.state in condition_rules.OPEN
+    recording = condition_rules.can_record(proposal.state, proposal.simplified)
     return recording and may(actor, "proposal.condition", proposal.place_id, proposal.path)

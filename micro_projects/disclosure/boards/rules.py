@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from micro_projects.community.places.calendar_rules import Calendar
+from micro_projects.community.places.calendar_rules import Calendar, add_working_days
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_, Refusal
 
 WHAT = {"gone": N_("不见了"), "damaged": N_("破了，或者看不清")}
+KEEP_POSTED = timedelta(days=15)
+"""The minimum under article 34 of the Residents' Committee Law. No step waits for it."""
 
 NOT_HANGING = Refusal(
     "sheet_not_hanging",
@@ -21,7 +23,7 @@ TOLD_ALREADY = Refusal(
     N_("不用再说一遍；工作人员看过以后会更新公示页。"),
 )
 OVER = Refusal(
-    "sheet_over", N_("公示期已经结束，这一张不用再贴了。"), N_("对公示有意见的，请联系社区服务窗口。")
+    "sheet_over", N_("提异议的期限已过，这里不再登记张贴的问题。"), N_("对公示有意见的，请联系社区服务窗口。")
 )
 NOTHING_TOLD = Refusal(
     "sheet_nothing_told",
@@ -39,3 +41,11 @@ def whole_day(since: datetime, until: datetime, calendar: Calendar) -> bool:
             return True
         day += timedelta(days=1)
     return False
+
+
+def compute_keep_until(issued_at: datetime, objections_end: datetime, calendar: Calendar) -> datetime:
+    """Return until when a sheet stays on the board.
+
+    It is printed before it is posted, so the days count from the deadline for posting it.
+    """
+    return max(objections_end, add_working_days(issued_at, 1, calendar) + KEEP_POSTED)

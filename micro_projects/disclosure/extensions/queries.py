@@ -214,3 +214,9 @@ def _is_extendable() -> ColumnElement[bool]:
 def _select_holding_notice_ids() -> Select[int]:
     """Return a query for the ids of notices that still hold a subject."""
     return select(NoticeSubject.notice_id).where(NoticeSubject.waits())
+
+
+def load_last_extension_times(notice_ids: Sequence[int]) -> dict[int, datetime]:
+    """Return when each of these notices was last extended, omitting those that never were."""
+    query = select(NoticeExtension).where(NoticeExtension.notice_id.in_(notice_ids))
+    return {row.notice_id: row.at for row in db.session.scalars(query.order_by(NoticeExtension.id))}

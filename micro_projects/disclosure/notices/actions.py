@@ -49,15 +49,18 @@ def post_notice(
     attachments: Mapping[str, tuple[str, bytes]] | None = None,
     reason_code: str | None = None,
     simplified: bool = False,
+    with_period: bool = True,
 ) -> Notice:
     """Publish a notice (公示) of `kind` about `subjects`, start its period and return it.
 
     `owner` is the cycle (C1, D1–D3) or project (E notices) it is filed under. The code is `<owner>-<kind>`, with
-    `.2`, `.3` and so on for later ones. The period comes from the cycle rules; a kind without one holds nothing
+    `.2`, `.3` and so on for later ones. The period comes from the cycle rules; a notice without one holds nothing
     back. A `simplified` notice has the period of the simplified procedure.
     """
     assert owner.cycle_id is not None
     days = cycle_queries.by_id(owner.cycle_id).pack.for_procedure(simplified).notice_days.get(kind)
+    if not with_period:
+        days = None
     if simplified:
         facts = {**facts, "simplified": True}
     calendar = place_queries.calendar()
@@ -159,19 +162,20 @@ def _build_period_facts(
 def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, now: datetime) -> None:
     """Record that a worker posted the printed notice on a board, and publish the hashes of the PDF and photo.
 
-    A late or repeated posting may extend the period. Raises `Refused` if the PDF or the photo is missing.
+    A late or repeated posting may extend the period. Raises `Refused` if the PDF or a required photo is missing.
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
     sheet_hash = printout_queries.hash_of(notice.id)
     require(sheet_hash is not None, printout_rules.NO_SHEET_YET)
     assert sheet_hash is not None
     photo_hash = printout_queries.photo_hash(file_id)
-    require(photo_hash is not None, printout_rules.NO_PHOTO)
-    assert photo_hash is not None
+    is_waived = file_id is None and cycle_queries.by_id(notice.cycle_id).pack.posting_photo_optional
+    require(photo_hash is not None or is_waived, printout_rules.NO_PHOTO)
+    photo = {"photo": photo_hash.hex()} if photo_hash else {}
     is_first, down_since = not extension_queries.reported(notice.id), board_queries.down_since(notice)
     db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
     _disclose_and_audit(
-        by, notice, "notice.posted", POSTED, now, board=board, photo=photo_hash.hex(), sheet=sheet_hash.hex()
+        by, notice, "notice.posted", POSTED, now, board=board, **photo, sheet=sheet_hash.hex()
     )
     if is_first:
         extension_actions.posted(by, notice, now)
@@ -286,6 +290,8 @@ def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
     require(row is not None, rules.NO_NOTICE)
     assert row is not None
     notice, hold = row
+    if kind == "C1" and notice.ends_at is None:  # it repeats rules that are already in effect
+        return notice
     require_over(notice, subject, now)
     require(hold.gated, rules.UPHELD)
     if hold.released_at is None:

@@ -17,6 +17,7 @@ from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset import display
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.boards.rules import compute_keep_until
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.facts.layout import FactBlock
 from micro_projects.disclosure.facts.values import FactContext
@@ -86,6 +87,14 @@ def state(notice: Notice, subjects: Sequence[ListedSubject], reported: bool, now
     else:
         status = "waiting" if waiting else "open"
     return NoticeStatus(status, gate, unposted)
+
+
+def get_keep_until(notice: Notice, extended_at: datetime | None) -> datetime | None:
+    """Return until when a notice stays posted, or None if it needs no posting. An extension issues a new sheet."""
+    if notice.ends_at is None:
+        return None
+    calendar = place_queries.edition(notice.calendar_version)
+    return compute_keep_until(extended_at or notice.posted_at, notice.ends_at, calendar)
 
 
 def content(kind: str, facts: Mapping[str, Any]) -> FactBlock:

@@ -47,7 +47,7 @@ def notice(posted: NoticePage, head: SignedHead, form: str, base_url: str) -> Da
         else None,
         contact=template_blocks.contact(base_url, notice_row.code, place),
         ground=""
-        if has_period
+        if has_period or notice_row.kind == "C1"  # the summary of repeated rules gives the ground
         else str(
             _(
                 "依据：%(ground)s。",
@@ -165,7 +165,11 @@ def _build_period_data(notice_row: Notice) -> Data:
         at=moment(notice_row.posted_at),
     )
     ground = display.notice_ground(ruleset, notice_row.kind, simplified=notice_row.simplified)
+    extended_at = extension_queries.load_last_extension_times([notice_row.id]).get(notice_row.id)
+    keep_until = notice_display.get_keep_until(notice_row, extended_at)
+    assert keep_until is not None
     return {
+        "keep": str(_("张贴保留到%(end)s，不影响异议的截止时间。", end=last_minute(keep_until))),
         "last": last_minute(notice_row.ends_at),
         "count": str(count),
         "law": str(_("期限依据：%(ground)s。", ground=ground)),

@@ -15,6 +15,10 @@ from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.features import FEATURES
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles import schedule
+from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.extensions import db
@@ -34,7 +38,7 @@ CODE_PREFIX = "SQ"
 
 
 def create_community(setup: Setup, login: str, password_hash: str, now: datetime) -> Account:
-    """Create the community as the root area, with its calendar, log, duties and council.
+    """Create the community as the root area, with its calendar, log, duties, council and first plan.
 
     Returns the administrator's account. Call `sole_community.forget` if the transaction is rolled back.
     """
@@ -56,7 +60,17 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
         member_actions.seat_member(
             by, place, persons[bare(member.name)].id, seat, "elected", today, until, now
         )
+    _prepare_plan(by, place, setup, now)
     return people_actions.make_account(CLOCK_ACTOR, place.id, administrator, login, password_hash, now)
+
+
+def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
+    """Store the first year's plan, ready for the council to adopt."""
+    today, ruleset = now.astimezone(ZONE).date(), build_ruleset(setup.preset, setup.budget)
+    earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
+    year = (today + schedule.LEAD).year
+    phases = schedule.build_phases(schedule.suggest_days(year, today, earliest))
+    cycle_actions.save_plan(by, place, year, 1, ruleset.frozen().decode(), phases, now)
 
 
 def _create_place(setup: Setup, now: datetime) -> Place:

@@ -14,6 +14,7 @@ from micro_projects.community.people.activation.rules import require_login
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.features import FEATURES
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.presets import PRESETS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.onboarding import queries, setup_code
@@ -114,6 +115,7 @@ def show_duties(place: str) -> str:
         holders={
             role: "、".join(holder.name for holder in holders if holder.role == role) for role in rules.DUTIES
         },
+        plan=cycle_queries.newest(community.id) if "created" in request.args else None,
         administers=may(get_actor_or_none(), "founding.edit_settings", community.id, community.path),
         rules=rules,
     )

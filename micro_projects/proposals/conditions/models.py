@@ -132,14 +132,17 @@ class WrittenPromise(Base):
 for table in ("risk_assessment", "risk_aspect"):
     append_only(table)
 never_deleted("written_promise")
+_CAN_RECORD = (
+    "(p.state IN ('deliberating','deferred','advanced') OR (p.simplified AND p.state = 'screened_in'))"
+)
 for table in ("risk_assessment", "written_promise"):
     add_check_trigger(
         f"{table}_on_version",
         table,
         when="INSERT",
         sqlite_if=(
-            "NOT EXISTS (SELECT 1 FROM proposal p WHERE p.id = NEW.proposal_id AND p.version = NEW.version "
-            "AND p.state IN ('deliberating','deferred','advanced'))"
+            "NOT EXISTS (SELECT 1 FROM proposal p WHERE p.id = NEW.proposal_id AND p.version = NEW.version "  # noqa: S608 # nosec B608 - ours
+            f"AND {_CAN_RECORD})"
         ),
     )
 add_check_trigger(
@@ -155,10 +158,10 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         " OR ".join(f"NEW.{column} <> OLD.{column}" for column in _FIXED)  # noqa: S608 # nosec B608 - names of ours
-        + " OR COALESCE(NEW.file_id, 0) <> COALESCE(OLD.file_id, 0) "
+        + " OR COALESCE(NEW.file_id, 0) <> COALESCE(OLD.file_id, 0) "  # noqa: S608 # nosec B608 - ours
         "OR COALESCE(NEW.yearly_cost, -1) <> COALESCE(OLD.yearly_cost, -1) OR OLD.withdrawn_at IS NOT NULL "
         "OR NOT EXISTS (SELECT 1 FROM proposal p WHERE p.id = NEW.proposal_id "
-        "AND p.state IN ('deliberating','deferred','advanced'))"
+        f"AND {_CAN_RECORD})"
     ),
 )
 

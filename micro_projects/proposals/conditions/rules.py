@@ -161,6 +161,11 @@ class Aspect:
         return self.likelihood * self.severity
 
 
+def can_record(state: str, simplified: bool) -> bool:
+    """Return whether a proposal's conditions can be recorded. Simplified proposals need not wait for deliberation."""
+    return state in OPEN or (simplified and state == "screened_in")
+
+
 def may_not_apply(condition: str, kind: str, by_kind: bool) -> bool:
     """Return whether a condition may be answered "not applicable" for this kind of project."""
     return condition == "consent" or (condition == "maintainer" and by_kind and kind in ("service", "goods"))

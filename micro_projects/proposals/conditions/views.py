@@ -69,7 +69,7 @@ def conditions(code: str) -> Any:
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
     deferred = deferrals.explain_deferral(details)
-    may_record = proposal.state in condition_rules.OPEN and may(
+    may_record = condition_rules.can_record(proposal.state, proposal.simplified) and may(
         actor, "proposal.condition", proposal.place_id, proposal.path
     )
     return render_template(
@@ -100,7 +100,7 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
     details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
-    is_open = proposal.state in condition_rules.OPEN and may(
+    is_open = condition_rules.can_record(proposal.state, proposal.simplified) and may(
         actor, "proposal.assess_risk", proposal.place_id, proposal.path
     )
     line = next(
@@ -331,7 +331,7 @@ def _render_condition_form(
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
-    is_open = proposal.state in condition_rules.OPEN
+    is_open = condition_rules.can_record(proposal.state, proposal.simplified)
     labels = {**WORDS, **SHOWN}
     record_version(proposal.version)
     return render_template(

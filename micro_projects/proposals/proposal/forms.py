@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from datetime import date, datetime
 from typing import Any
 
 from flask_babel import gettext as _
@@ -27,7 +28,9 @@ from micro_projects.kernel.spoken_money import parse_estimate
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, NEEDED, OPEN_TO_STAFF, Text
+from micro_projects.web import sole_community
 from micro_projects.web.errors import format_refusal
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import (
     Form,
     MoneyField,
@@ -221,7 +224,26 @@ class AppealForm(Form):
     )
 
 
-class DecisionForm(Form):
+class ApprovalMeetingForm(Form):
+    """The meeting that decides on approval. A standalone council's approver decides alone, and is asked for none."""
+
+    meeting_number = StringField(_l("会议文号"), [required(), at_most(80)])
+    meeting_on = DateField(_l("开会日期"), [required(_l("请填写日期。"))])
+    document = UploadField(_l("附上会议决定"), [Optional()])
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Drop the meeting's fields where there is none, unless a number was sent anyway."""
+        super().__init__(*args, **kwargs)
+        if sole_community.get().standalone and not self.meeting_number.data:
+            del self["meeting_number"], self["meeting_on"]
+            self.document.label.text = _l("附上书面决定")
+
+    def read_meeting(self, now: datetime) -> tuple[str, date]:
+        """Return the meeting's number and date; without a meeting, no number and the day of `now`."""
+        return self.data.get("meeting_number", ""), self.data.get("meeting_on", now.astimezone(ZONE).date())
+
+
+class DecisionForm(ApprovalMeetingForm):
     """Form for approving or refusing a selected proposal."""
 
     approved = RadioField(
@@ -229,8 +251,6 @@ class DecisionForm(Form):
         [require_choice()],
         choices=yes_no(_l("审定立项"), _l("不予审定")),
     )
-    meeting_number = StringField(_l("会议文号"), [required(), at_most(80)])
-    meeting_on = DateField(_l("开会日期"), [required(_l("请填写日期。"))])
     ground = SelectField(
         _l("不予审定的，依据哪一条"),
         [Optional()],
@@ -244,7 +264,6 @@ class DecisionForm(Form):
         [Optional(), at_most(2000)],
         description=_l("不予审定必须写明理由。会公开，不要写个人的姓名、电话、住址。"),
     )
-    document = UploadField(_l("附上会议决定"), [Optional()])
 
     def validate_ground(self, field: SelectField) -> None:
         """Reject an approval that also names a ground for refusal."""

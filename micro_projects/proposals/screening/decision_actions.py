@@ -41,6 +41,7 @@ from micro_projects.proposals.proposal.transitions import (
     who_decides,
 )
 from micro_projects.proposals.screening.actions import require_turn
+from micro_projects.web import sole_community
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -49,6 +50,11 @@ REFUSED = N_(
     "提案%(code)s《%(title)s》不予审定，会议文号%(number)s；依据和理由附后。议事会可以提请区里复议一次。"
 )
 REFUSED_FINALLY = N_("提案%(code)s《%(title)s》终局不予审定，会议文号%(number)s；依据和理由附后。")
+_WITHOUT_MEETING = {
+    APPROVED: N_("提案%(code)s《%(title)s》审定立项，金额%(estimate)s。"),
+    REFUSED: N_("提案%(code)s《%(title)s》不予审定；依据和理由附后。议事会可以提请区里复议一次。"),
+    REFUSED_FINALLY: N_("提案%(code)s《%(title)s》终局不予审定；依据和理由附后。"),
+}
 ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议，不予审定的决定生效。")
 MOST_TEXT = 2000
 
@@ -59,6 +65,7 @@ class Ruling:
 
     approved: bool
     meeting_number: str
+    """Empty where one person decides: in a standalone council."""
     meeting_on: date
     reason: str
     ground: str | None = None
@@ -231,7 +238,7 @@ def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None
     conditions hold.
     """
     require_no_interest(by, proposal)
-    require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
+    require(ruling.meeting_number.strip() or sole_community.get().standalone, rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)
     require(not (ruling.approved and queries.never_rewritten(proposal.id)), rules.NEVER_REWRITTEN)
@@ -259,18 +266,21 @@ def _store_decision(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime
 
 def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: datetime) -> None:
     """Write the public log entry for an approval or refusal."""
-    params = {"code": proposal.code, "title": proposal.title, "number": ruling.meeting_number}
+    params = {"code": proposal.code, "title": proposal.title}
+    meeting = {}
+    if ruling.meeting_number:
+        params["number"] = ruling.meeting_number
+        meeting = {"meeting": ruling.meeting_number, "meeting_on": ruling.meeting_on.isoformat()}
     if ruling.approved:
         params["estimate"] = proposal.estimate  # type: ignore[assignment]
     _disclose_proposal(
         f"proposal.{proposal.state}",  # approved, refused, refused_finally
-        Sentence(msgid, params),
+        Sentence(msgid if meeting else _WITHOUT_MEETING[msgid], params),
         proposal,
         now,
         {
             "approved": ruling.approved,
-            "meeting": ruling.meeting_number,
-            "meeting_on": ruling.meeting_on.isoformat(),
+            **meeting,
             "ground": None if ruling.approved else ruling.ground,
             "reason": ruling.reason[:MOST_TEXT],
             "text_hash": queries.text_hash(proposal.id, proposal.version).hex(),

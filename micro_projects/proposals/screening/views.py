@@ -126,7 +126,8 @@ def decision(code: str) -> Any:
 def decide(code: str) -> Any:
     """Approve or refuse a selected proposal (P14)."""
     form, proposal = DecisionForm(), queries.by_code(code)
-    between(form.meeting_on, proposal.state_since, now())
+    if "meeting_on" in form:
+        between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"
     decide_action = decision_actions.decide_finally if final else decision_actions.decide
 
@@ -148,8 +149,7 @@ def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
     """Build a `Ruling` from the decision form."""
     return Ruling(
         form.approved.data == "yes",
-        form.meeting_number.data,
-        form.meeting_on.data,
+        *form.read_meeting(now()),
         form.reason.data or "",
         ground=form.ground.data or None,
         file_id=file_id,

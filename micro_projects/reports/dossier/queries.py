@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, Select, and_, or_, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
+from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
@@ -48,7 +49,7 @@ def load_sections(project: Project) -> dict[str, Section]:
     for entry in _list_entries(project, notices):
         if not entry.kind.startswith(rules.ROUTINE):
             sections[rules.choose_chapter(entry.kind)].entries.append(entry)
-    photographed = _add_photos(project, notices, sections)
+    documented = _add_photos(project, notices, sections) | _find_posted_without_photo(notices)
     imported = select(ImportedProject.stage).where(ImportedProject.project_id == project.id)
     stage = "" if project.proposal_id else db.session.scalar(imported) or ""
     urgent = any(notice.kind == "E8" for notice in notices)
@@ -62,7 +63,7 @@ def load_sections(project: Project) -> dict[str, Section]:
             key, any(log_entry.kind.startswith(rules.CHAPTERS[key].main) for log_entry in section.entries)
         ):
             section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
-        elif key in ("D1", "D2", "D3") and key not in photographed:
+        elif key in ("D1", "D2", "D3") and key not in documented:
             section.status = "no_photo"
     return sections
 
@@ -125,6 +126,14 @@ def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str,
             key = {project.id: "progress", project.proposal_id: "proposal"}.get(file.subject_id, "other")
             sections[key].photos.append(Photo(file))
     return {notice.kind for _file_id, notice in postings}
+
+
+def _find_posted_without_photo(notices: Sequence[Notice]) -> set[str]:
+    """Return the kinds of notice that were posted under rules that ask for no photo."""
+    query = select(Notice.kind, Cycle).join(Cycle, Cycle.id == Notice.cycle_id)
+    query = query.join(PostingReport, PostingReport.notice_id == Notice.id)
+    rows = db.session.execute(query.where(Notice.id.in_(notice.id for notice in notices)))
+    return {kind for kind, cycle in rows if cycle.pack.posting_photo_optional}
 
 
 def _match_files(project: Project) -> ColumnElement[bool]:

@@ -1,6 +1,6 @@
 """Rule definitions for public notice periods and objections."""
 
-from micro_projects.cycles.ruleset.rule_spec import Group, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import YES, Group, RuleSpec
 from micro_projects.kernel.refusal import N_
 
 NOTICES = {
@@ -29,6 +29,18 @@ NOTICE_RULES = Group(
             30,
             why=N_("太短看不到，太长后面的步骤都要往后推。"),
             words=NOTICES,
+        ),
+        RuleSpec(
+            "posting_photo_optional",
+            N_("登记张贴可以不附照片"),
+            N_("张贴地点、时间和登记人照常公开；没有贴的，居民可以反映。"),
+            unit=YES,
+        ),
+        RuleSpec(
+            "skip_repeated_notice",
+            N_("规则不变的批次不再公示"),
+            N_("同一年里沿用已生效规则的批次，只在网上公布，不用张贴和等待。"),
+            unit=YES,
         ),
         RuleSpec(
             "acknowledge_days",

@@ -244,7 +244,7 @@ def _build_final_refusal_columns(entry: Disclosure) -> Row:
     """Return the columns of a proposal's open data row after a final refusal, whether by district ruling or because
     the council sought none.
     """
-    ruling = _build_approval_columns(entry) if "meeting" in entry.facts else {}
+    ruling = _build_approval_columns(entry) if "approved" in entry.facts else {}
     return ruling | {"approved": False, "stage": "refused_finally"}
 
 

@@ -1,0 +1,45 @@
+"""Dates that a plan can meet: the council must adopt it, and the notice of its rules must take effect."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.calendar_rules import notice_period
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.kernel.clock import midnight
+from micro_projects.web.formatting import ZONE
+
+LEAD = timedelta(days=14)
+"""The default minimum time between planning a cycle and the start of proposing."""
+_USUAL_OFFSETS = {
+    "proposing_from": 0,
+    "proposing_to": 29,
+    "deliberating_from": 44,
+    "voting_from": 86,
+    "executing_from": 120,
+}
+
+
+def find_earliest_start(planned: Ruleset, in_force: Ruleset, now: datetime) -> date:
+    """Return the first day on which residents could propose if the council were convened now."""
+    adopted_at = now + timedelta(days=in_force.convene_days)
+    period = notice_period(adopted_at, planned.notice_days["C1"], place_queries.calendar())
+    return period.gate_confirmed.astimezone(ZONE).date()
+
+
+def suggest_days(year: int, today: date, earliest: date) -> dict[str, date]:
+    """Return typical dates for a plan, by the planning form's field names."""
+    first = max(today + LEAD, date(year, 1, 1), earliest)
+    return {name: first + timedelta(days=offset) for name, offset in _USUAL_OFFSETS.items()}
+
+
+def build_phases(days: dict[str, date]) -> dict[str, tuple[datetime, datetime | None]]:
+    """Return each phase's (start, end) as local midnights. Only proposing has an end."""
+    return {
+        "proposing": (midnight(days["proposing_from"], ZONE), midnight(days["proposing_to"], ZONE, 1)),
+        **{
+            name: (midnight(days[f"{name}_from"], ZONE), None)
+            for name in ("deliberating", "voting", "executing")
+        },
+    }

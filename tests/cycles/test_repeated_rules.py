@@ -1,0 +1,70 @@
+"""A batch under rules that are already in effect is logged, and starts without posting or waiting."""
+
+import io
+
+import pytest
+
+from builders.batches import open_batch, propose
+from builders.cycles import opened
+from builders.proposals import OTHER, Story
+from builders.visitors import Visits
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.notices.actions import post_notice
+from micro_projects.disclosure.notices.repeated_rules import check_skipped_periods
+from micro_projects.disclosure.printouts.pdf_generation import make_due
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import verify
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
+from support.integrity_checks import findings
+
+pytestmark = pytest.mark.founded
+NOTICE = "FT-LH-2026B2-C1"
+RULES = Ruleset(skip_repeated_notice=True)
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    return Story(inside, clock, founded)
+
+
+def test_repeated_batch_takes_proposals_at_once_and_verifies(story, tmp_path):
+    story.begin(RULES).pass_days(30)
+    pooled, visits = propose(story), Visits(story.app, story.clock)
+    assert "不用再表决、张贴和等待" in visits.sees("worker1", "/c/FT-LH/2026/batches/new")
+    second = open_batch(story)
+    assert propose(second, OTHER, "resident02").code == "FT-LH-2026B2-001"
+    assert "正在提议" in visits.sees("", "/c/FT-LH/2026B2")
+    assert "已经生效的公示FT-LH-2026-C1" in visits.sees("", f"/notices/{NOTICE}")
+    assert "第2批实施细则公示" in visits.sees("", "/c/FT-LH/notices")
+    assert NOTICE not in visits.sees("worker1", "/desk")
+    story.pass_days(1)
+    assert pooled.cycle_id == second.cycle_id
+    assert log_queries.notice(f"{open_batch(second).cycle.code}-C1").ends_at is None
+    sign_due(story.app)
+    make_due(story.app)
+    db.session.rollback()
+    assert findings() == []
+    (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026B2")))
+    assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
+
+
+def test_rules_still_on_notice_get_a_full_period_again(story):
+    story.cycle_id = opened(story.founded, story.now, RULES).id
+    open_batch(story)
+    assert log_queries.notice(NOTICE).ends_at is not None
+
+
+def test_older_rules_keep_their_period_and_doctor_finds_a_skipped_one(story):
+    cycle = open_batch(story.begin()).cycle
+    assert log_queries.notice(NOTICE).ends_at is not None
+    with begin_write() as now:
+        summary = build_message("测试公示")
+        post_notice(CLOCK_ACTOR, "C1", cycle.subject, [cycle.ref], summary, now, facts={}, with_period=False)
+    assert [finding.what for finding in check_skipped_periods()] == [
+        f"notice {NOTICE}.2 has no period, but its rules needed one"
+    ]
