@@ -56,7 +56,7 @@ class CommunityStep(Form):
         [required(), at_most(40), Regexp(_AREA_NAME, message=_l("名称里请不要用特殊符号。"))],
     )
     budget = MoneyField(
-        _l("一年的资金"), [required()], description=_l("例如：20万。议事会通过年度计划前还可以改。")
+        _l("一年的资金"), [required()], description=_l("例如：20万。通知议事会开会前还可以改。")
     )
     preset = RadioField(
         _l("议事规则"),
