@@ -23,7 +23,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
 from micro_projects.web.transactions import begin_write
 
-bp.add_app_template_global(secrecy.describe_secrecy, "describe_secrecy")
+bp.add_app_template_global(secrecy.describe_secrecy)
 
 
 @bp.get(secrecy.PATH)
