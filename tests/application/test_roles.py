@@ -50,6 +50,7 @@ MORE = {
     "front.community": 12,  # as the home page, with its staff, forums and headline counts
     "council.convene": 21,
     "council.convene_post": 21,
+    "council.show_summary": 16,  # checks the council's conflicts of interest
     "council.supplement": 21,
     "evidence.of_cycle": 24,
     "front.own_data_file": 24,

@@ -1,11 +1,14 @@
 """Open discussions with questions, objections, amendments, recusals and requests for a session."""
 
+from contextlib import closing
+from contextvars import Context
 from dataclasses import replace
 from datetime import timedelta
 from io import BytesIO
 
 import pytest
 from pypdf import PdfReader
+from sqlalchemy import select
 
 from builders import conditions
 from builders.objections import Objecting, latest_notice
@@ -13,16 +16,27 @@ from builders.open_discussion import SUMMARY, URL
 from builders.proposals import TEXT
 from builders.resolving import verify_bundle
 from builders.simplified import TEA
+from micro_projects.community.people.actions import add_role_holding, end_role
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council import integrity as council_integrity
 from micro_projects.deliberation.council.summaries import queries, rules, tasks
 from micro_projects.deliberation.council.summaries.integrity import check_summaries
 from micro_projects.deliberation.discussion.amendments.actions import amend, offer_merge
 from micro_projects.deliberation.discussion.questions.actions import answer, ask
+from micro_projects.demo import small_ideas
+from micro_projects.demo.browsing import browser
+from micro_projects.demo.skipping.council_tasks import plan_summaries
+from micro_projects.demo.skipping.tasks import Community
+from micro_projects.demo.stage import Stage
+from micro_projects.disclosure.printouts import pdf_generation
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
+from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -52,13 +66,20 @@ def test_silence_advances_nothing_and_a_member_replaces_a_late_moderator(batch):
 
 @pytest.mark.parametrize("moderator_first", [True, False])
 def test_a_member_summarises_the_moderators_own_proposal(batch, moderator_first):
-    tea, own = batch.open_pair("moderator")
+    tea, own = batch.open_pair()
+    with begin_write() as now:
+        place, admin = batch.founded.place(), batch.as_("admin")
+        for holding in db.session.scalars(
+            select(RoleHolding).filter_by(place_id=place.id, role="moderator")
+        ).all():
+            end_role(admin, place, holding, now.date(), now)
+        add_role_holding(admin, place, own.author_id, "moderator", now.date(), None, now)
     batch.pass_days(2)
-    assert "只包括2件中的1件" in batch.read("moderator")
+    assert "只包括2件中的1件" in batch.read("resident02")
     if moderator_first:
-        batch.summarise()
+        batch.summarise("resident02")
         assert (tea.state, own.state) == ("advanced", "deliberating")
-        batch.summarise(status=403)
+        batch.summarise("resident02", 403)
     batch.summarise("council05")
     assert (tea.state, own.state) == ("advanced", "advanced")
     assert len(queries.list_summaries(batch.cycle_id)) == 1 + moderator_first
@@ -164,7 +185,7 @@ def test_a_third_of_the_members_require_a_session(batch):
 
 
 @pytest.mark.parametrize("form", ["商议小结", "议事会会议"])
-def test_both_forms_reach_approval_and_appear_in_the_reports(batch, client, tmp_path, form):
+def test_both_forms_reach_approval_and_appear_in_the_reports(batch, tmp_path, form):
     tea, seats = batch.open_pair()
     batch.meet_conditions(tea, seats)
     if form == "商议小结":
@@ -185,9 +206,6 @@ def test_both_forms_reach_approval_and_appear_in_the_reports(batch, client, tmp_
     assert "未按时" not in report
     dossier = Objecting(batch).browser("auditor").get(f"/projects/{tea.code}/dossier.pdf")
     assert (SUMMARY if form == "商议小结" else "改为开会商议") in read_pdf(dossier)
-    assert (SUMMARY in read_pdf(client.get(f"/notices/{latest_notice(tea, 'D2').code}.pdf"))) == (
-        form == "商议小结"
-    )
 
 
 def test_doctor_reports_an_advance_without_a_summary_and_a_summary_after_a_request(batch):
@@ -202,3 +220,18 @@ def test_doctor_reports_an_advance_without_a_summary_and_a_summary_after_a_reque
     with begin_write() as now:
         batch.cycle.deliberation_requested_at = now - timedelta(days=1)
     assert len(list(check_summaries())) == 1
+
+
+def test_the_demo_writes_a_summary_that_is_printed_for_the_board(batch, app, clock, client):
+    tea, _ = batch.open_pair()
+    with closing(Stage(app, clock, lambda: browser(app), PASSWORD, print)) as stage:
+        community = Community(stage, None)
+        assert list(plan_summaries(community)) == []
+        batch.pass_days(2)
+        (task,) = plan_summaries(community)
+        db.session.rollback()
+        Context().run(task.run)  # outside the test's application context
+    sign_due(app)
+    while pdf_generation.make_due(app):
+        pass
+    assert small_ideas.SUMMARY in read_pdf(client.get(f"/notices/{latest_notice(tea, 'D2').code}.pdf"))
