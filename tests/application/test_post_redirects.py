@@ -30,7 +30,9 @@ def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if names & {"redirect", "leave_for"} or any(map(_is_redirecting_form_handler, ast.walk(tree))):
+    if names & {"redirect", "sign_out_and_redirect"} or any(
+        map(_is_redirecting_form_handler, ast.walk(tree))
+    ):
         return True
     return depth > 0 and any(
         redirects(function, depth - 1, seen)
@@ -49,7 +51,7 @@ def _find_called_functions(view: Any, names: set[str], parts: set[str], modules:
     known = view.__globals__
     found = [known[name] for name in names if inspect.isfunction(known.get(name))]
     for module in (known[name] for name in modules if inspect.ismodule(known.get(name))):
-        every = [getattr(module, name, None) for name in parts]
+        every = [vars(module).get(name) for name in parts]
         found += [
             function
             for function in every

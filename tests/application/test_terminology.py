@@ -16,6 +16,7 @@ FORBIDDEN = {
     "service",
     "services",
 }
+DOMAIN_TERMS = re.compile(r"assisted_service|services_and_goods|service_(request|tiles|options)|self_service")
 
 
 def test_no_file_has_a_generic_name_like_utils() -> None:
@@ -23,7 +24,7 @@ def test_no_file_has_a_generic_name_like_utils() -> None:
         str(path)
         for path in files(".py", ".html", ".js", ".css")
         for part in path.with_suffix("").parts
-        if FORBIDDEN & set(re.split(r"[_\-]", part.lower())) and part != "service_requests"
+        if FORBIDDEN & set(re.split(r"[_\-]", DOMAIN_TERMS.sub("", part.lower())))
     ]
     assert not wrong, "split by purpose instead"
 

@@ -174,9 +174,14 @@ class District:
         ]
         found = find_leads(records) | {"hasty": money_rules.hasty(paid)}
         found |= {
-            name: getattr(rules, name)(projects) for name in ("same_firm", "split", "varied", "dear", "apart")
+            "same_firm": rules.find_dominant_contractors(projects),
+            "split": rules.split(projects),
+            "varied": rules.find_suspicious_variations(projects),
+            "dear": rules.find_expensive_projects(projects),
+            "apart": rules.find_accepted_but_unsolved(projects),
+            "same_ratio": money_rules.same_ratio(records.bids),
+            "in_turn": money_rules.find_bid_rotations(records.bids),
         }
-        found |= {name: getattr(money_rules, name)(records.bids) for name in ("same_ratio", "in_turn")}
         return {flag: [set(list_codes(row)) for row in rows] for flag, rows in found.items()}
 
     def is_detected(self, name, found):

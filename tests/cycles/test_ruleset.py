@@ -53,7 +53,7 @@ def test_every_rule_can_be_set_in_planning_form(app: Flask, name: str) -> None:
     assert ruleset == replace(standard, **{name: value})
 
 
-READ = re.compile(r"pack(?:_of\((?:[^()]|\([^()]*\))*\))?\.(\w+)|\"(\w+_days)\"")
+READ = re.compile(r"(?:pack|ruleset)(?:(?:_of)?\((?:[^()]|\([^()]*\))*\))?\.(\w+)|\"(\w+_days)\"")
 
 
 def test_every_rule_is_read_by_enforcing_code() -> None:

@@ -175,7 +175,10 @@ def test_database_blocks_frozen_postings_and_freeze_tampering(works: Works) -> N
     assert_sql_rejected("posting_frozen", out)
     answers_ = run_concurrently(
         works.app,
-        [lambda: run_freeze_action(works, "thaw", number), lambda: run_freeze_action(works, "keep", number)],
+        [
+            lambda: run_freeze_action(works, "thaw", number),
+            lambda: run_freeze_action(works, "reject_thaw", number),
+        ],
     )
     assert sum(isinstance(result, Refused) for result in answers_) == 1
 
@@ -193,7 +196,7 @@ def test_stale_form_cannot_decide_newer_unfreeze_request(works: Works, end: str)
     at, visits = f"/c/FT-LH/2026/money/freezes/{freeze_funds(works.born())}", Visits(works.app, works.clock)
     visits.presses("district", f"{at}/thaw", "/thaw", document=LIFTED)
     tab = visits.opens("finance", at)
-    run_freeze_action(works, "keep", 1)
+    run_freeze_action(works, "reject_thaw", 1)
     visits.presses("district", f"{at}/thaw", "/thaw", document="另一份文书")
     assert "和您看到的不一样" in visits.presses("finance", tab, end, 409).text
     assert "/lift" not in visits.presses("finance", at, end).html

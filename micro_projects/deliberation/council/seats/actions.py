@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.seats import queries, rules
-from micro_projects.deliberation.council.seats.action_helpers import disclose_about_seat, note_vacancy
+from micro_projects.deliberation.council.seats.change_records import disclose_about_seat, note_vacancy
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.extensions import db

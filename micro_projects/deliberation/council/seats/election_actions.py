@@ -16,7 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_actions, queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
-from micro_projects.deliberation.council.seats.action_helpers import disclose_about_seat
+from micro_projects.deliberation.council.seats.change_records import disclose_about_seat
 from micro_projects.deliberation.council.seats.models import ByElection, Candidate, CouncilSeat
 from micro_projects.deliberation.council.seats.queries import NamedCandidate
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION

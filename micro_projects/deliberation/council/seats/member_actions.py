@@ -17,7 +17,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_queries, rules
 from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.seats.action_helpers import (
+from micro_projects.deliberation.council.seats.change_records import (
     close_vacancy,
     disclose_about_seat,
     note_vacancy,
