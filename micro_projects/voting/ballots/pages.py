@@ -172,7 +172,7 @@ def render_comparison(round_: Round, form: BallotForm, way: ChannelContext) -> R
             displayed_lines,
             queries.load_redacted_texts(round_.id, [line.code for line in displayed_lines]),
         ),
-        shown=displayed_lines,
+        compared=displayed_lines,
     )
     return build_uncached_response(page, 422 if too_many else 200)
 
@@ -215,7 +215,7 @@ def _render_page(
         round=round_,
         title=pages.title_of(round_),
         form=form,
-        way=channel_context,
+        channel=channel_context,
         crumbs=channel_context.crumbs,
         **context,
     )

@@ -60,7 +60,7 @@ def _render_letters_page(
         areas=code_queries.areas(round_.id),
         counts=code_queries.count_codes(round_.id),
         runs=runs,
-        seen=runs[0].run.number if runs else 0,
+        last_run_number=runs[0].run.number if runs else 0,
         most=MOST_LETTERS,
         printing=Letters(formdata=None),
     )

@@ -70,7 +70,7 @@ def paper_upload_check(code: str) -> Any:
         more=len(faults) - MOST_FAULTS,
         wrong=len({fault.line for fault in validated.faults}),
         good=len(validated.good),
-        shown=validated.shown,
+        preview=validated.shown,
         file=file,
     )
     return html, 422 if not validated.good else 200

@@ -89,7 +89,7 @@ def _render_counter(
         "paper_counter.html",
         round_,
         find=search_form,
-        there=voters,
+        residents=voters,
         most_found=sheet_queries.MOST_FOUND,
         chosen=voter_code,
         owed=seems_closed(round_, now()),

@@ -68,7 +68,7 @@ def why(code: str, number: int) -> Any:
         round=round_,
         title=pages.title_of(round_),
         crumbs=crumbs,
-        told=detail,
+        detail=detail,
     )
 
 

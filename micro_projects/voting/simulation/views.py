@@ -99,7 +99,7 @@ def _render_simulation(
         place=place,
         year=cycle.slug,
         form=form,
-        found=comparison,
+        comparison=comparison,
         extra=format_refusal_lines(refused) if refused else [],
         crumbs=[
             (get_place_name(place), f"/c/{place.code}"),
