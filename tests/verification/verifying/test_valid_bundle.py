@@ -106,8 +106,7 @@ def test_every_verifier_message_is_used_and_in_both_languages() -> None:
         for path in SOURCES.rglob("*.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
-        and getattr(node.func, "id", "")
-        in ("fault", "report_unchecked", "UnreadableInput", "BrokenFile", "Fault")
+        and getattr(node.func, "id", "") in ("fault", "report_unchecked", "Unreadable", "BrokenFile", "Fault")
         for argument in node.args[1:2]
         if isinstance(argument, ast.Constant)
     }
