@@ -23,6 +23,8 @@ _BASE = Ruleset(
     by_kind=True,
     posting_photo_optional=True,
     skip_repeated_notice=True,
+    supervisor_panel=True,
+    evaluation_by_roll=True,
     small_repairs=True,
 )
 """What every preset switches on."""

@@ -10,6 +10,7 @@ from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.oversight import queries as oversight_queries
+from micro_projects.supervision.oversight.panel.rules import MIN_SEATS
 from micro_projects.web.formatting import ZONE
 
 EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体用品店", "桌布和音响租用", 35))
@@ -19,7 +20,7 @@ EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体�
 def settle(stage: Stage, code: str) -> executing.Work:
     """Take an approved small service to settlement: supervisors, the activity, acceptance and reimbursement."""
     work, path = executing.known(stage, code), f"/projects/{code}"
-    day = _draw_supervisors(stage, code)
+    day = _find_supervisors(stage, code)
     _record_activity(stage, work, day)
     supervisor = stage.by(executing.supervisors(stage, code)[0])
     checklist = supervisor.get(f"{path}/acceptance/cosign")
@@ -31,6 +32,22 @@ def settle(stage: Stage, code: str) -> executing.Work:
     page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
     stage.step("X9", "财务报销并决算，结余退回", page)
     return work
+
+
+def _find_supervisors(stage: Stage, code: str) -> date:
+    """Have residents volunteer unless the batch has its panel, then advance to the day of the work and return it."""
+    with stage.app.app_context():
+        panel = oversight_queries.supervision(project_queries.project(code).id).panel
+        call_until = panel.call_until if panel and not panel.formed_at else None
+    if panel is None:
+        return _draw_supervisors(stage, code)
+    if call_until:
+        for login in executing.VOLUNTEERS[:MIN_SEATS]:
+            stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
+        stage.go(call_until + timedelta(hours=10))
+        stage.step("X2", "居民报名组成监督小组，轮流监督各个项目", f"/projects/{code}/oversight")
+    stage.to_hour(16, days=1)
+    return stage.clock.at.astimezone(ZONE).date()
 
 
 def _draw_supervisors(stage: Stage, code: str) -> date:
@@ -59,7 +76,13 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
 
 def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
     """Enter the session, a photo, the feedback and the receipts in one form."""
-    fields = {"lines-0-quantity": "58", "asked": "45", "satisfied": "43", "declared": "y"}
+    fields = {
+        "lines-0-delivered_on": day.isoformat(),
+        "lines-0-quantity": "58",
+        "asked": "45",
+        "satisfied": "43",
+        "declared": "y",
+    }
     files = {"photo1": ("activity.jpg", illustrate(work.title), "image/jpeg")}
     for row, (seller, title, percent) in enumerate(EXPENSES):
         fields |= {

@@ -102,6 +102,8 @@ class Year:
             year=str(self.year),
             **MONEY,
             open_discussion="",
+            supervisor_panel="",
+            evaluation_by_roll="",
             procedure="standard",
             by_kind="",
             preview="1",

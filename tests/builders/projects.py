@@ -47,7 +47,7 @@ from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.supervision.oversight.models import Candidate
-from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
+from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries, seating
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
@@ -128,7 +128,7 @@ class Works(Story):
                 random_draws.enter_number(self.as_(login), draw, "385", now)
             for seat in oversight_queries.seats(project.id):
                 if seat.state == "reserve":
-                    seat_actions._seat_supervisor(by, project, seat, now)
+                    seating.seat_supervisor(by, project, seat, now)
             call.lot_due_at = None
 
     @cached_state

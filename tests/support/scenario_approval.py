@@ -38,6 +38,8 @@ PHASES = {
     "executing_from": 56,
 }
 RULESET = {
+    "supervisor_panel": "",
+    "evaluation_by_roll": "",
     "open_discussion": "",
     "procedure": "standard",
     "by_kind": "",

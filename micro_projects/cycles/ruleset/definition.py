@@ -32,6 +32,8 @@ _IMPLIED: dict[str, Any] = {
 }
 """What frozen rules mean if they do not mention these. Never change a value: stored cycles depend on it."""
 _OMITTED: dict[str, Any] = {
+    "supervisor_panel": False,
+    "evaluation_by_roll": False,
     "open_discussion": False,
     "posting_photo_optional": False,
     "skip_repeated_notice": False,
@@ -149,6 +151,8 @@ class Ruleset:
     by_kind: bool = False
     posting_photo_optional: bool = False
     skip_repeated_notice: bool = False
+    supervisor_panel: bool = False
+    evaluation_by_roll: bool = False
     small_repairs: bool = False
     open_discussion: bool = False
 

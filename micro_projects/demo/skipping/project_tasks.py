@@ -21,6 +21,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.supervision.oversight.panel import queries as panel_queries
 from micro_projects.supervision.oversight.rules import SEATS
 from micro_projects.supervision.oversight.visits.models import Inspection
 from micro_projects.web.formatting import ZONE
@@ -48,21 +49,35 @@ def _load_work(community: Community, project: Project) -> Work:
 
 def plan_supervisors(community: Community) -> Iterator[Task]:
     """Fill the supervisors' seats. Only as many residents apply as are needed, so a visitor who applies is drawn."""
+    planned_panels: set[int] = set()
     for project in community.list_rows(
         Project, Project.state.in_(("funded", "procuring", "contracted", *_UNDER_CONTRACT))
     ):
         code, call = project.code, oversight_queries.supervision(project.id)
-        if community.now < call.consent_until:
-            if (lacking := SEATS - oversight_queries.consents(project.id)) > 0:
-                url = f"/projects/{code}/supervise"
-                yield Task(
-                    code, partial(community.invite_residents, lacking, url, "/supervise", declared="y")
-                )
+        if call.panel_id in planned_panels:
+            continue
+        if (lacking := _count_missing_volunteers(community, project)) > 0:
+            url = f"/projects/{code}/supervise"
+            yield Task(code, partial(community.invite_residents, lacking, url, "/supervise", declared="y"))
         elif call.lot_due_at is not None:
             yield Task(
                 code,
                 partial(executing.prepare_draw, community.stage, code, community.now + timedelta(hours=12)),
             )
+        if call.panel_id and (lacking > 0 or call.lot_due_at):
+            planned_panels.add(call.panel_id)
+
+
+def _count_missing_volunteers(community: Community, project: Project) -> int:
+    """Return how many simulated residents should apply now. One of a panel's seats is left for the visitor."""
+    call = oversight_queries.supervision(project.id)
+    if call.panel and call.panel.formed_at:
+        return 0 if oversight_queries.serving(project.id) - community.visitor_ids else 1
+    if community.now >= call.consent_until:
+        return 0
+    if call.panel:
+        return call.panel.seats - 1 - len(panel_queries.list_volunteers(project, community.now))
+    return SEATS - oversight_queries.consents(project.id)
 
 
 def plan_procurement(community: Community) -> Iterator[Task]:

@@ -39,6 +39,9 @@ RESULT = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
     "照这样推算，受益居民每10人里约有%(low)d到%(high)d人会说解决了。"
 )
+RESULT_INCONCLUSIVE = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，只有%(answers)d人回答。人数太少，不作结论，也不因此对项目保留意见。"
+)
 RESULT_FEW = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，只有%(answers)d人回答。人数太少，不公布比例，也不能算已解决。"
 )
@@ -216,10 +219,13 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     permit(by, "evaluation.close", project.place_id, project.path)
     ruleset, findings = get_ruleset(project), parties.open_findings(project)
     tallies = queries.load_tallies(made.id)
-    _store_results(made, tallies[True], tallies[False], ruleset.solved, ruleset.evaluation_least)
+    min_answers = ruleset.evaluation_least
+    if ruleset.evaluation_by_roll:
+        min_answers = rules.scale_min_answers(min_answers, made.asked, ruleset.evaluation_asked)
+    _store_results(made, tallies[True], tallies[False], ruleset.solved, min_answers)
     made.closed_at = now
     db.session.flush()
-    good = made.solved is True and not findings
+    good = rules.is_without_reservations(made.solved, len(findings), ruleset.evaluation_by_roll)
     audit_trail.write_audit_entry(
         by, "evaluation.close", project.ref, now, number=made.number, answers=made.answers
     )
@@ -227,7 +233,8 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     facts = {
         **_build_result_facts(made),
         "good": good,
-        "least_answers": ruleset.evaluation_least,
+        "least_answers": min_answers,
+        **({"least_by_roll": True} if ruleset.evaluation_by_roll else {}),
         "number": made.number,
         "open_findings": len(findings),
         "solved_from": ruleset.solved,
@@ -283,6 +290,7 @@ def result(project: Project, made: Evaluation) -> Sentence:
     """Return the one-sentence public summary of an evaluation's result."""
     params = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
     if made.yes is None or not made.answers:
-        return build_message(RESULT_FEW, **params, answers=made.answers or 0)
+        text = RESULT_INCONCLUSIVE if get_ruleset(project).evaluation_by_roll else RESULT_FEW
+        return build_message(text, **params, answers=made.answers or 0)
     low, high = rules.of_ten(made.yes, made.answers)
     return build_message(RESULT, **params, answers=made.answers, yes=made.yes, low=low, high=high)

@@ -32,6 +32,8 @@ CHANNELS = {
     "paper": N_("纸质问卷"),
     "counter": N_("在窗口当面答"),
 }
+MIN_ANSWERS = 5
+"""Below this, a published share could show who answered what, however small the roll."""
 RATED_FROM = 5
 """The minimum number of projects for displaying a percentage."""
 
@@ -104,6 +106,16 @@ def solved(tally: Tally, share: int, least: int) -> bool | None:
     if tally.answers < max(least, 1):
         return None
     return tally.yes * 10_000 >= tally.answers * share
+
+
+def scale_min_answers(least: int, invited: int, full_sample: int) -> int:
+    """Return the answers needed: `least` of a full sample, and proportionally fewer if the roll is smaller."""
+    return min(least, max(MIN_ANSWERS, -(-least * invited // full_sample)))
+
+
+def is_without_reservations(verdict: bool | None, open_findings: int, by_roll: bool) -> bool:
+    """Return whether a project closes normally. Under the rule `by_roll`, too few answers do not count against it."""
+    return not open_findings and (by_roll if verdict is None else verdict)
 
 
 def tenths(marks: int, answers: int) -> int:

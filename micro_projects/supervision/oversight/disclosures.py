@@ -6,6 +6,7 @@ from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES
+from micro_projects.supervision.oversight.panel.messages import TIERS
 from micro_projects.supervision.oversight.rules import ALL_CHECKS, FOUND, SEVERITIES, TIER_NAMES
 
 KINDS = (
@@ -26,6 +27,24 @@ KINDS = (
         N_("监督员就位"),
         N_("监督员抽出或更替时公开人数，不公开姓名。"),
         "supervision.seat",
+    ),
+    DisclosureKind(
+        "supervision.panel",
+        N_("监督小组成立"),
+        N_("一个批次的居民监督小组成立时公开名额和签号顺序。"),
+        "supervision.review_panel",
+    ),
+    DisclosureKind(
+        "supervision.assigned",
+        N_("轮流安排监督员"),
+        N_("为项目安排监督员时公开可以担任的签号和轮到的签号。"),
+        "supervision.review_panel",
+    ),
+    DisclosureKind(
+        "supervision.vacancy",
+        N_("监督员空缺"),
+        N_("轮流安排的监督员卸任，或没有人可以担任时公开。"),
+        "supervision.review_panel",
     ),
     DisclosureKind(
         "supervision.overdue",
@@ -100,6 +119,7 @@ CODES = {
     "responsible_office": OFFICES,
     "check": ALL_CHECKS,
     "found": FOUND,
+    "member_tier": TIERS,
     "severity": SEVERITIES,
     "state": FINDING_STATES,
     "tiers": TIER_NAMES,

@@ -44,6 +44,15 @@ class Consent(Form):
     )
 
 
+class JoinPanel(Consent):
+    """The form for volunteering for a panel, whose projects are not known in advance."""
+
+    declared = BooleanField(
+        _l("轮到的项目，如果我和提案人、承接单位有亲属、雇佣或买卖关系，或者我经手过，我会辞任。"),
+        [required(_l("请勾选，确认有利害关系时会辞任。"))],
+    )
+
+
 class PrepareLot(Form):
     """The form that names the future public number that will seed the draw."""
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from flask import render_template
+from flask import render_template, url_for
 from flask_babel import gettext as _
 from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
@@ -20,6 +20,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -32,7 +33,9 @@ from micro_projects.supervision.oversight.findings import queries as finding_que
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
-from micro_projects.supervision.oversight.models import Finding
+from micro_projects.supervision.oversight.models import Finding, Supervision
+from micro_projects.supervision.oversight.panel import actions as panel_actions
+from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.supervision.oversight.tasks import list_tasks
 from micro_projects.voting import hookspecs as voting_hookspecs
@@ -166,12 +169,18 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
 
 def funded(project: Project, by: Actor, now: datetime) -> None:
     """Open the call for supervisors when a project is funded (X2)."""
-    supervision_actions.open_call(project, by, now)
+    if get_ruleset(project).supervisor_panel:
+        panel_actions.add_project(project, by, now)
+    else:
+        supervision_actions.open_call(project, by, now)
 
 
 def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """Seat a project's supervisors once their random draw is complete."""
-    seat_actions.seat_drawn_supervisors(lot, members, by, now)
+    """Seat a batch's panel or a project's supervisors once their random draw is complete."""
+    if lot.subject_kind == "cycle":
+        panel_actions.seat_drawn_panel(lot, members, by, now)
+    else:
+        seat_actions.seat_drawn_supervisors(lot, members, by, now)
 
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
@@ -188,11 +197,23 @@ def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> Non
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor draw is still needed, meaning its project is not final."""
-    return exists().where(Project.id == RandomDraw.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
+    """Return the SQL condition that a supervisor draw is still needed, meaning a project of it is not final."""
+    is_open = Project.state.not_in(sorted(PROJECT.finals))
+    for_panel = exists().where(
+        Supervision.panel_id == RandomDraw.subject_id, Project.id == Supervision.project_id, is_open
+    )
+    return exists().where(Project.id == RandomDraw.subject_id, is_open) | for_panel
+
+
+def list_project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
+    """Return the link by which residents volunteer, while the project needs supervisors."""
+    if project.state in FINISHED:
+        return []
+    return [(_("居民监督员：职责和报名"), url_for("oversight.call", code=project.code))]
 
 
 BINDINGS = (
+    execution_hookspecs.collect_project_links.bind(list_project_links),
     disclosure_hookspecs.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
     execution_hookspecs.find_project_supervisors.bind(supervisors),
     execution_hookspecs.find_supervised_projects.bind(queries.supervised_by),

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from sqlalchemy import and_, exists, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.income_reversals.queries import of_cycle
@@ -16,13 +17,14 @@ from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.supervision.oversight.models import Supervisor
+from micro_projects.supervision.oversight.models import Supervision, Supervisor
+from micro_projects.supervision.oversight.panel.models import PanelVolunteer, SupervisorPanel
 
 CHECK = "9 three people"
 
 
 def seats() -> Iterator[Finding]:
-    """Yield a finding for each supervisor who is the project's author or contractor, or was not drawn for it."""
+    """Yield a finding for each supervisor who is the project's author or contractor, or was not drawn or assigned."""
     contracts_for = exists().where(
         Award.project_id == Supervisor.project_id,
         Award.cancelled_at.is_(None),
@@ -38,11 +40,23 @@ def seats() -> Iterator[Finding]:
         DrawEntrant.lot_id == RandomDraw.id,
         DrawEntrant.member_id == Supervisor.person_id,
     )
+    has_panel = exists().where(
+        Supervision.project_id == Supervisor.project_id,
+        SupervisorPanel.cycle_id == Supervision.panel_id,
+        SupervisorPanel.formed_at.is_not(None),
+    )
+    volunteered = exists().where(
+        PanelVolunteer.panel_id == SubjectRow.cycle_id, PanelVolunteer.person_id == Supervisor.person_id
+    )
+    stood_in = exists().where(
+        RoleHolding.person_id == Supervisor.person_id, RoleHolding.role == "council_member"
+    )
+    assigned = has_panel & (volunteered | stood_in)
     query = (
         select(SubjectRow.code, Supervisor.person_id)
         .join(Project, Project.id == Supervisor.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(or_(Project.author_id == Supervisor.person_id, and_(contracts_for), ~drawn))
+        .where(or_(Project.author_id == Supervisor.person_id, and_(contracts_for), ~(drawn | assigned)))
     )
     for code, person in db.session.execute(query):
         yield Finding(

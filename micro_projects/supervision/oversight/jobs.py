@@ -17,6 +17,9 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.supervision.oversight.findings import escalation_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.models import Finding, Supervision, Supervisor
+from micro_projects.supervision.oversight.panel import actions as panel_actions
+from micro_projects.supervision.oversight.panel import queries as panel_queries
+from micro_projects.supervision.oversight.panel.models import SupervisorPanel
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.supervision.oversight.visits import report_actions, report_queries
 
@@ -34,7 +37,7 @@ def disclose_late_lot(due: Due, now: datetime) -> None:
     project = project_queries.by_id(call.project_id)
     require_due(project.state not in PROJECT.finals)
     if call.lot_due_at is not None and call.lot_due_at <= now and call.overdue_at is None:
-        nobody = seat_actions.nobody_stands(project, call.load, now)
+        nobody = call.panel is None and seat_actions.nobody_stands(project, call.load, now)
         supervision_actions.disclose_overdue(CLOCK_ACTOR, call, now, nobody=nobody)
 
 
@@ -104,7 +107,22 @@ def ask_report(due: Due, now: datetime) -> None:
         report_actions.ask_report(CLOCK_ACTOR, seat, now)
 
 
+def list_panel_reviews(now: datetime) -> Iterator[Due]:
+    """Yield a due job for each panel of supervisors that must be formed or checked for vacancies."""
+    for panel in panel_queries.list_due_reviews(now):
+        assert panel.review_at is not None
+        yield Due(f"{panel.cycle_id}:{panel.reviews}", panel.review_at)
+
+
+def review_panel(due: Due, now: datetime) -> None:
+    """Review the due panel, if it is still due."""
+    panel = db.session.get_one(SupervisorPanel, int(due.key.partition(":")[0]))
+    require_due(panel.review_at is not None and panel.review_at <= now)
+    panel_actions.review_panel(CLOCK_ACTOR, panel, now)
+
+
 JOBS = (
+    Job("oversight.panel", list_panel_reviews, review_panel, among=SupervisorPanel.review_at <= NOW),
     Job(
         "oversight.lot_overdue",
         late_lots,

@@ -6,7 +6,7 @@ Re-exports the subpackages' models.
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
@@ -19,6 +19,8 @@ from micro_projects.supervision.oversight.findings.models import (
     PaymentHold,
 )
 from micro_projects.supervision.oversight.machine import SEAT
+from micro_projects.supervision.oversight.panel.models import SupervisorPanel
+from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.phone.models import PhoneEntry
 from micro_projects.supervision.oversight.visits.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.supervision.oversight.visits.report_models import SupervisorReport
@@ -38,6 +40,11 @@ class Supervision(Base):
     """When the draw was published as overdue."""
     load: Mapped[int]
     """The maximum number of open projects per supervisor, from the cycle rules."""
+    panel_id: Mapped[int | None] = mapped_column(ForeignKey("supervisor_panel.cycle_id"), index=True)
+    panel: Mapped[SupervisorPanel | None] = relationship(lazy="joined")
+    """The panel that supplies the supervisors. Its call and its draw then stand for the project's own."""
+    vacant_since: Mapped[datetime | None]
+    """Since when the panel has found nobody for the project."""
 
 
 class Consent(Base):
@@ -85,7 +92,8 @@ class Supervisor(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("supervision.project_id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"))
+    lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"))
+    """None if they were assigned under a panel."""
     tier: Mapped[str]
     rank: Mapped[int]
     """The order across all the project's draws, from 1. The lowest reserve is next."""
@@ -109,10 +117,10 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "NEW.person_id <> OLD.person_id OR NEW.project_id <> OLD.project_id OR NEW.rank <> OLD.rank "
-        "OR NEW.lot_id <> OLD.lot_id"
+        "OR COALESCE(NEW.lot_id, 0) <> COALESCE(OLD.lot_id, 0)"
     ),
 )
-# X2: every supervisor must come from a completed draw.
+# X2: every supervisor must come from a completed draw or, under a formed panel, its volunteers or a council.
 add_check_trigger(
     "supervisor_drawn",
     "supervisor",
@@ -120,7 +128,12 @@ add_check_trigger(
     sqlite_if=(
         "NOT EXISTS (SELECT 1 FROM supervision_candidate c JOIN lot l ON l.id = c.lot_id "
         "WHERE c.lot_id = NEW.lot_id AND c.person_id = NEW.person_id AND l.drawn_at IS NOT NULL "
-        "AND l.subject_id = NEW.project_id AND l.purpose = 'supervisors')"
+        "AND l.subject_id = NEW.project_id AND l.purpose = 'supervisors') "
+        "AND NOT EXISTS (SELECT 1 FROM supervision s JOIN supervisor_panel p ON p.cycle_id = s.panel_id "
+        "WHERE s.project_id = NEW.project_id AND NEW.lot_id IS NULL AND p.formed_at IS NOT NULL "
+        "AND (EXISTS (SELECT 1 FROM supervisor_panel_volunteer v WHERE v.panel_id = p.cycle_id "
+        "AND v.person_id = NEW.person_id AND v.withdrawn_at IS NULL) "
+        "OR EXISTS (SELECT 1 FROM role_holding h WHERE h.person_id = NEW.person_id AND h.role = 'council_member')))"
     ),
 )
 # Invariant 9: nobody supervises a project they proposed or contract for.
@@ -138,18 +151,22 @@ add_check_trigger(
     sqlite_if=f"NEW.state = 'serving' AND ({_OWN})",
 )
 # Nobody may supervise more open projects, across all communities, than the cycle rules allow.
+# A panel does not count those that are settled.
 _OTHERS = (
     "SELECT COUNT(*) FROM supervisor s JOIN project j ON j.id = s.project_id WHERE s.person_id = NEW.person_id "
     "AND s.state = 'serving' AND s.id <> NEW.id AND j.state NOT IN"
 )
 _FINALS = ", ".join(f"'{state}'" for state in sorted(PROJECT.finals))
+_FINISHED = ", ".join(f"'{state}'" for state in FINISHED)
+_PANEL = "(SELECT c.panel_id FROM supervision c WHERE c.project_id = NEW.project_id)"
+_OPEN = f"{_OTHERS} ({_FINALS}) AND ({_PANEL} IS NULL OR j.state NOT IN ({_FINISHED}))"
 _LOAD = "(SELECT c.load FROM supervision c WHERE c.project_id = NEW.project_id)"
 add_check_trigger(
     "supervisor_load",
     "supervisor",
     when="UPDATE",
     columns="state",
-    sqlite_if=f"NEW.state = 'serving' AND OLD.state <> 'serving' AND ({_OTHERS} ({_FINALS})) >= {_LOAD}",
+    sqlite_if=f"NEW.state = 'serving' AND OLD.state <> 'serving' AND ({_OPEN}) >= {_LOAD}",
 )
 
 __all__ = [

@@ -24,6 +24,8 @@ from micro_projects.proposals.proposal.page_queries import is_impartial
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, HANDLERS, OFFICES, SUPERIORS
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
+from micro_projects.supervision.oversight.panel.models import PanelVolunteer
+from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.rules import RAISED_AS
 from micro_projects.web import context
 
@@ -39,7 +41,7 @@ class ProjectSupervision(NamedTuple):
 
 def list_draws_to_prepare(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
     """Return the projects in the actor's areas whose call for volunteer supervisors has closed and whose random
-    draw must be prepared.
+    draw must be prepared, or for which a panel has found nobody.
     """
     return [
         ProjectSupervision(row[0], row[1], row[2], False)
@@ -55,7 +57,7 @@ def _select_draws_to_prepare(actor: Actor, now: datetime) -> Executable:
         .join(Project, Project.id == Supervision.project_id)
         .join(SubjectRow, SubjectRow.id == Supervision.project_id)
         .where(
-            Supervision.lot_due_at.is_not(None),
+            Supervision.lot_due_at.is_not(None) | _is_vacant(),
             Supervision.consent_until <= now,
             Project.state.not_in(PROJECT.finals),
             in_or_below(SubjectRow.path, actor.paths("worker", "moderator")),
@@ -63,6 +65,11 @@ def _select_draws_to_prepare(actor: Actor, now: datetime) -> Executable:
         .order_by(Supervision.lot_due_at)
         .limit(MOST)
     )
+
+
+def _is_vacant() -> ColumnElement[bool]:
+    """Return the SQL condition that a panel has found nobody for a project that still needs a supervisor."""
+    return Supervision.vacant_since.is_not(None) & Project.state.not_in(FINISHED)
 
 
 def own_projects(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
@@ -84,8 +91,12 @@ def _select_own_projects(actor: Actor, now: datetime) -> Executable:
     answered = select(Consent.person_id).where(
         Consent.project_id == Supervision.project_id, Consent.person_id == actor.id
     )
+    joined_panel = select(PanelVolunteer.person_id).where(
+        PanelVolunteer.panel_id == Supervision.panel_id, PanelVolunteer.person_id == actor.id
+    )
     can_volunteer = and_(
-        Supervision.consent_until > now,
+        (Supervision.consent_until > now) | _is_vacant(),
+        ~joined_panel.exists(),
         SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
         ~answered.exists(),
         Project.proposal_id.is_(None)

@@ -1,6 +1,6 @@
 """Rule definitions for delivery, acceptance and evaluation."""
 
-from micro_projects.cycles.ruleset.rule_spec import DAYS, PEOPLE, PIECES, SHARE, Group, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import DAYS, PEOPLE, PIECES, SHARE, YES, Group, RuleSpec
 from micro_projects.kernel.refusal import N_
 
 WORKS = Group(
@@ -8,6 +8,12 @@ WORKS = Group(
     N_("施工、验收和评价"),
     N_("多久查验、多久整改，办好以后问多少居民“解决了没有”。"),
     (
+        RuleSpec(
+            "supervisor_panel",
+            N_("每批次设一个居民监督小组"),
+            N_("居民随时报名，轮流监督各个项目，报名多于名额才抽签；不选则每个项目单独抽签。"),
+            unit=YES,
+        ),
         RuleSpec(
             "supervisor_load",
             N_("每位居民同时监督的项目数上限"),
@@ -85,6 +91,12 @@ WORKS = Group(
             1_000,
             PEOPLE,
             N_("人太少，可能猜出是谁答的。"),
+        ),
+        RuleSpec(
+            "evaluation_by_roll",
+            N_("评价人数随名册调整"),
+            N_("名册人少、请不满的，需要的回答按比例减少，最少5人；回答太少不算对项目的保留意见。"),
+            unit=YES,
         ),
         RuleSpec(
             "solved",

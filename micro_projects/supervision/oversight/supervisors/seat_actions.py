@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
-from datetime import date, datetime
+from datetime import datetime
 
-from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.inbox.actions import batch_notifications, send_notification
-from micro_projects.community.people.actions import add_role_holding
-from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as place_queries
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import queries as log_queries
@@ -29,15 +25,15 @@ from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.findings import review_handover
 from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
-from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
+from micro_projects.supervision.oversight.panel import actions as panel_actions
+from micro_projects.supervision.oversight.panel import assignment
+from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules, seating
 from micro_projects.supervision.oversight.supervisors.seat_queries import DrawnCandidate
 from micro_projects.supervision.oversight.supervisors.supervision_actions import (
     build_message_params,
-    related,
     url,
 )
 from micro_projects.web.access import permit
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 POPULATION = N_(
@@ -54,10 +50,12 @@ def prepare_lot(
 ) -> RandomDraw:
     """Freeze and publish the candidates for a supervisor draw, and return the draw.
 
-    It runs once two people enter the public number named by `number_source`.
+    It runs once two people enter the public number named by `number_source`. Under a panel, it draws the panel.
     """
     permit(by, "supervision.prepare_lot", project.place_id, project.path)
     call = queries.supervision(project.id)
+    if call.panel:
+        return panel_actions.prepare_draw(by, call.panel, project, number_source, number_due_at, now)
     require(project.state not in PROJECT.finals, NOT_RUNNING)
     require(now >= call.consent_until, rules.CALL_RUNNING, until=call.consent_until)
     require(number_due_at > now, rules.NUMBER_KNOWN)
@@ -97,7 +95,7 @@ def _collect_candidates(project: Project, taken: set[int], load: int, now: datet
         "neighbour": queries.neighbouring_council(project.path, now),
     }
     everybody = set().union(*by_tier.values())
-    barred = _find_barred_people(project, now) | seat_queries.find_at_capacity(everybody, load)
+    barred = seating.find_barred_people(project, now) | seat_queries.find_at_capacity(everybody, load)
     free = {tier: sorted(people - barred) for tier, people in by_tier.items()}
     return seat_rules.population(free, taken, rules.POPULATION)
 
@@ -142,7 +140,7 @@ def seat_drawn_supervisors(lot: RandomDraw, members: Sequence[int], by: Actor, n
     if project.state in PROJECT.finals:
         return
     tiers = queries.candidates(lot.id)
-    barred = _find_barred_people(project, now)
+    barred = seating.find_barred_people(project, now)
     first = len(queries.seats(project.id)) + 1
     order = [person for person in seat_rules.ranked(members, tiers) if person not in barred]
     since = SEAT.start, bulk.encode_instant(now)
@@ -180,10 +178,15 @@ def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) 
     """Replace a project's recused supervisors, then those who missed a task's deadline (in office when it began at
     `since`), as far as eligible reserves allow.
     """
+    if panel := queries.supervision(project.id).panel:
+        assignment.replace_unavailable(by, panel, project, now)
+        return
     if aside := sorted(queries.serving(project.id) & list_recused_people(project.id)):
         replace(by, project.id, aside, "conflict", now)
     seats = queries.seats(project.id)
-    ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _find_barred_people(project, now)
+    ready = {seat.person_id for seat in seats if seat.state == "reserve"} - seating.find_barred_people(
+        project, now
+    )
     if ready:
         ready -= seat_queries.find_departed_reserves(project.id, now)
         ready -= tied_to_winner(project.id, ready, now)
@@ -199,7 +202,7 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     permit(by, "supervision.discharge", project.place_id, project.path)
     last = queries.serving(project.id) == {seat.person_id}  # hand over only when the last one leaves
     with review_handover.hand_over_reviews(project.id, now) if last else nullcontext():
-        _end_seat(by, seat, "finished", now)
+        seating.end_seat(by, seat, "finished", now)
 
 
 def replace_ineligible(by: Actor, seat: Supervisor, now: datetime) -> None:
@@ -213,9 +216,13 @@ def _replace_supervisors(
     by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime
 ) -> None:
     """End these seats for `reason`, fill them from the reserve, hand over pending reviews and publish the change."""
+    if panel := queries.supervision(project.id).panel:
+        for seat in seats:
+            assignment.replace_supervisor(by, panel, seat, reason, now)
+        return
     with review_handover.hand_over_reviews(project.id, now):
         for seat in seats:
-            _end_seat(by, seat, reason, now)
+            seating.end_seat(by, seat, reason, now)
         seated = _fill_vacant_seats(by, project, now)
     _disclose_seats(project, REPLACED, now, left=len(seats), seated=seated)
 
@@ -226,11 +233,11 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [person_id for person_id, seat in seats.items() if _is_reserve(seat)]
-    barred = _find_barred_people(project, now) | tied_to_winner(project.id, reserve, now)
+    barred = seating.find_barred_people(project, now) | tied_to_winner(project.id, reserve, now)
     gone = seat_queries.find_departed_reserves(project.id, now)
     for person_id in reserve:
         if person_id in barred or person_id in gone:
-            _end_seat(by, seats[person_id], "conflict" if person_id in barred else "office", now)
+            seating.end_seat(by, seats[person_id], "conflict" if person_id in barred else "office", now)
     drawn_by_person = seat_queries.drawn(project.id)
     call = queries.supervision(project.id)
     full = seat_queries.find_at_capacity(seats, call.load)
@@ -244,7 +251,7 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     ]
     chosen = seat_rules.seated(waiting, serving, max(0, rules.SEATS - len(serving)))
     for candidate in chosen:
-        _seat_supervisor(by, project, seats[int(candidate.who)], now)
+        seating.seat_supervisor(by, project, seats[int(candidate.who)], now)
     if len(serving) + len(chosen) >= rules.SEATS:
         call.lot_due_at = call.overdue_at = None
     elif all(draw.drawn_at for draw in queries.lots(project.id)):
@@ -252,45 +259,9 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     return len(chosen)
 
 
-def _find_barred_people(project: Project, now: datetime) -> set[int]:
-    """Return the ids of people barred from supervising the project by a conflict of interest, an author's household
-    or their role.
-    """
-    return related(project) | queries.list_barred_by_role(project.path, now)
-
-
 def _is_reserve(seat: Supervisor | None) -> bool:
     """Return whether the seat exists and is in the reserve."""
     return seat is not None and seat.state == "reserve"
-
-
-def _seat_supervisor(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
-    """Make a reserve a serving supervisor: grant the role and notify them."""
-    holding = add_role_holding(by, project.place_id, seat.person_id, "supervisor", _today(now), None, now)
-    db.session.flush()
-    seat.holding_id = holding.id
-    apply_transition(seat, SEAT, "take_seat", by=by, at=now, project=project.id)
-    guide = f"/projects/{project.code}/supervise/guide"
-    send_notification(
-        [seat.person_id],
-        build_message(notifications.SEATED, **build_message_params(project)),
-        guide,
-        now,
-        at_once=True,
-    )
-
-
-def _end_seat(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
-    """End a serving or reserve seat for `reason`, and end the supervisor role if it was granted."""
-    seat.left_for = reason
-    act = "excuse" if seat.state == "reserve" else "leave"
-    apply_transition(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
-    if seat.holding_id is not None:
-        holding = db.session.get_one(RoleHolding, seat.holding_id)
-        holding.until_on = min(holding.until_on or date.max, max(_today(now), holding.from_on))
-        audit_trail.write_audit_entry(
-            by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=holding.place_id
-        )
 
 
 def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | int) -> None:
@@ -340,8 +311,3 @@ def _was_passed_over(seat: Supervisor | None, full: bool) -> bool:
     if seat is None:
         return True
     return (seat.state == "ended" and seat.holding_id is None) or (seat.state == "reserve" and full)
-
-
-def _today(now: datetime) -> date:
-    """Return the local date of `now`."""
-    return now.astimezone(ZONE).date()

@@ -18,9 +18,10 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.page_queries import households
 from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.models import Consent, Supervision
+from micro_projects.supervision.oversight.panel import volunteering
 from micro_projects.supervision.oversight.supervisors import seat_queries
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 CALLED = N_(
     "项目%(code)s“%(title)s”公开征集居民监督员：与项目没有利害关系的本社区居民都可以报名，%(until)s截止，之后公开抽签。"
@@ -30,42 +31,44 @@ NOBODY = N_("项目%(code)s“%(title)s”的监督员抽签到%(due)s还不能�
 
 
 def open_call(project: Project, by: Actor, now: datetime) -> None:
-    """Open and publish a funded project's call for supervisors, and subscribe its proposal's backers to the
-    project.
-    """
+    """Open a funded project's own call for supervisors."""
     calendar = place_queries.calendar()
     until = add_working_days(now, rules.CONSENT_DAYS, calendar)
-    db.session.add(
-        Supervision(
-            project_id=project.id,
-            opened_at=now,
-            consent_until=until,
-            lot_due_at=add_working_days(now, rules.CONSENT_DAYS + rules.LOT_DAYS, calendar),
-            overdue_at=None,
-            load=get_ruleset(project).supervisor_load,
-        )
+    call = Supervision(
+        project_id=project.id,
+        opened_at=now,
+        consent_until=until,
+        lot_due_at=add_working_days(now, rules.CONSENT_DAYS + rules.LOT_DAYS, calendar),
+        overdue_at=None,
+        load=get_ruleset(project).supervisor_load,
     )
+    publish_call(project, call, build_message(CALLED, **build_message_params(project), until=until), by, now)
+
+
+def publish_call(project: Project, call: Supervision, sentence: Sentence, by: Actor, now: datetime) -> None:
+    """Store and publish a call for supervisors, and subscribe the proposal's backers to the project."""
+    db.session.add(call)
     db.session.flush()
-    audit_trail.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
+    audit_trail.write_audit_entry(
+        by, "supervision.open", project.ref, now, until=call.consent_until.isoformat()
+    )
     if project.proposal_id and project.author_id:
         add_followers(
             notifications.list_initial_followers(project.proposal_id, project.author_id), project.ref, now
         )
-    disclose_about(
-        project,
-        "supervision.open",
-        build_message(CALLED, **build_message_params(project), until=until),
-        at=now,
-    )
+    disclose_about(project, "supervision.open", sentence, at=now)
 
 
 def consent(by: Actor, project: Project, now: datetime) -> None:
-    """Register the actor as a volunteer supervisor.
+    """Register the actor as a volunteer supervisor of the project, or for its batch's panel.
 
     Raises `Refused` if the call is over, they have already applied or they are ineligible.
     """
     permit(by, "supervision.consent", project.place_id, project.path)
     call = queries.supervision(project.id)
+    if call.panel:
+        volunteering.join_panel(by, call.panel, project, now)
+        return
     require(now < call.consent_until, rules.CALL_OVER)
     require(by.id not in related(project), rules.INTERESTED)
     require(not by.is_bound_by(rules.NOT_FREE), rules.HANDLES_IT)
@@ -85,7 +88,11 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
     Raises `Refused` if the call is over or they have not applied.
     """
     permit(by, "supervision.withdraw", project.place_id, project.path)
-    require(now < queries.supervision(project.id).consent_until, rules.CALL_OVER)
+    call = queries.supervision(project.id)
+    if call.panel:
+        volunteering.leave_panel(by, call.panel, project, now)
+        return
+    require(now < call.consent_until, rules.CALL_OVER)
     row = queries.consent(project.id, by.id)
     require(row is not None, rules.NOT_IN)
     assert row is not None

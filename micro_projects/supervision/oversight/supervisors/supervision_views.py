@@ -18,6 +18,9 @@ from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES, SEAT_STATES
+from micro_projects.supervision.oversight.panel import queries as panel_queries
+from micro_projects.supervision.oversight.panel.pages import render_panel
+from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries, supervision_actions
 from micro_projects.supervision.oversight.visits import actions as visit_actions
@@ -38,16 +41,20 @@ def project(code: str) -> Any:
     """Show a project's supervisors, site visits, findings and reports."""
     project = project_queries.project(code)
     seats, after = queries.seats_shown(project.id), paging.after_id()
+    call = queries.call_of(project.id)
+    panel = call.panel if call else None
     return render_template(
         "supervision/oversight/supervisors/project.html",
         project=project,
-        call=queries.call_of(project.id),
+        call=call,
+        panel=panel,
+        is_finished=project.state in FINISHED,
         seats=seats,
         visits=paging.page(queries.visits(project.id, paging.SIZE + 1, after), lambda row: row.inspection.id),
         after=after,
         findings=finding_queries.of_subject(project.id),
         held=finding_queries.holds(project.id),
-        lots=queries.lots(project.id),
+        lots=queries.lots(panel.cycle_id if panel else project.id),
         reports=report_queries.list_reports(project.id),
         late_report=now() - timedelta(days=2 * rules.REPORT_DAYS),
         viewer=_get_viewer_flags(project, seats),
@@ -80,12 +87,16 @@ def _get_viewer_flags(project: Project, seats: Any) -> dict[str, bool]:
 @allow("oversight.read")
 def call(code: str) -> Any:
     """Show a project's call for supervisors with the application form."""
-    return _render_call(project_queries.project(code), forms.Consent())
+    project = project_queries.project(code)
+    call = queries.supervision(project.id)
+    return _render_call(project, forms.JoinPanel() if call.panel else forms.Consent())
 
 
 def _render_call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
     """Render the call for supervisors with the user's eligibility and any error."""
     actor, called = get_actor_or_none(), queries.supervision(project.id)
+    if called.panel:
+        return render_panel(project, called.panel, form, refused)
     return render_template(
         "supervision/oversight/supervisors/call.html",
         project=project,
@@ -121,7 +132,8 @@ def _get_ineligibility_reason(project: Project, load: int) -> str:
 @allow("supervision.consent")
 def consent(code: str) -> Any:
     """Process the current user's application to supervise the project."""
-    project, form = project_queries.project(code), forms.Consent()
+    project = project_queries.project(code)
+    form = forms.JoinPanel() if queries.supervision(project.id).panel else forms.Consent()
     return handle_form(
         form,
         lambda at: supervision_actions.consent(get_actor(), project, at),
@@ -156,13 +168,16 @@ def lot(code: str) -> Any:
 
     def render_form(refused: Refused | None) -> str:
         """Render the draw preparation form with any error."""
+        call = queries.supervision(project.id)
         return render_template(
             "supervision/oversight/supervisors/lot.html",
             project=project,
-            call=queries.supervision(project.id),
-            asks_date=can_purchase(project),
+            call=call,
+            asks_date=call.panel is None and can_purchase(project),
             form=form,
-            count=queries.consents(project.id),
+            count=len(panel_queries.list_volunteers(project, now()))
+            if call.panel
+            else queries.consents(project.id),
             extra=format_refusal_lines(refused),
             now=now(),
             rules=rules,

@@ -21,6 +21,7 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
     orders: dict[str, list[str]] = {}
     invited_counts: dict[tuple[str, int], int] = {}
     rulesets: dict[str, dict[str, int]] = {}
+    full_samples: dict[str, int] = {}  # of the cycles whose minimum follows the roll
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
@@ -33,6 +34,10 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
                 key: strict_json.number(ruleset, rule) for key, rule in OF_PACK.items() if rule in ruleset
             }
             rulesets[strict_json.text(facts, "cycle")] = thresholds
+            if ruleset.get("evaluation_by_roll") is True:
+                full_samples[strict_json.text(facts, "cycle")] = strict_json.number(
+                    ruleset, "evaluation_asked", 1
+                )
             return
         if entry.kind == "lot.drawn":
             if strict_json.text(facts, "purpose") == rules.PURPOSE:
@@ -49,7 +54,8 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
         else:
             project = entry.code.rpartition("-E5")[0]
             yield from _check_result(entry, invited_counts.get((project, number)))
-            yield from _check_thresholds(entry, rulesets.get(project.rpartition("-")[0], {}))
+            if (cycle := project.rpartition("-")[0]) in rulesets:
+                yield from _check_thresholds(entry, rulesets[cycle], full_samples.get(cycle))
         yield Checked(1)
 
     yield from check_each_entry(case, check_entry, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
@@ -86,7 +92,9 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
     too_few_not_drawn = rules.solved(_parse_tally(not_drawn), share, min_answers) is None
     if hidden != (solved is None) or ("yes" in not_drawn) == too_few_not_drawn:
         yield fault(entry.where, "few_shown", least=min_answers)
-    good = solved is True and not hidden and strict_json.number(facts, "open_findings") == 0
+    good = rules.is_without_reservations(
+        None if hidden else solved, strict_json.number(facts, "open_findings"), _follows_roll(entry)
+    )
     if tally.answers > published or tally.yes > tally.answers or strict_json.flag(facts, "good") != good:
         yield fault(entry.where, "judged")
     if not hidden and tally.answers:
@@ -95,8 +103,22 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
             yield fault(entry.where, "other_interval", low=low, high=high)
 
 
-def _check_thresholds(entry: Entry, ruleset: dict[str, int]) -> Iterator[ReportLine]:
+def _follows_roll(entry: Entry) -> bool:
+    """Return whether a result says that its minimum of answers follows the size of the roll."""
+    return strict_json.mapping(entry.facts).get("least_by_roll") is True
+
+
+def _check_thresholds(entry: Entry, ruleset: dict[str, int], full_sample: int | None) -> Iterator[ReportLine]:
     """Check that an evaluation used the thresholds in its cycle's rules, which are fixed once published."""
+    if (by_roll := _follows_roll(entry)) != bool(full_sample):
+        yield fault(
+            entry.where, "other_rule", what="least_by_roll", said=int(by_roll), right=int(not by_roll)
+        )
+    if full_sample and "least_answers" in ruleset:
+        invited = strict_json.number(entry.facts, "asked")
+        ruleset = ruleset | {
+            "least_answers": rules.scale_min_answers(ruleset["least_answers"], invited, full_sample)
+        }
     for key, expected in ruleset.items():
         if (published := strict_json.number(entry.facts, key)) != expected:
             yield fault(entry.where, "other_rule", what=key, said=published, right=expected)

@@ -10,6 +10,7 @@ from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCand
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
+from micro_projects.verification.verifying.checks.supervisor_panels import check_panels
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 MOST_CODES, MOST_PLACES = 10_000, 20
@@ -59,6 +60,7 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
     yield from check_each_entry(
         case, check_entry, "supervision.population", "supervision.seats", "lot.drawn", untold=note_redacted
     )
+    yield from check_panels(case)
 
 
 def _parse_seat_count(entry: Entry) -> int:
