@@ -274,9 +274,13 @@ def _list_purchase_buttons(context: ButtonContext, by: Actor, now: datetime, can
     """Return the actions of a small purchase: record it, then correct it or verify corrected receipts."""
     project = context.whole.project
     if project.by_kind and can("project.purchase") and can_purchase(project):
-        blocked = () if parties.supervisors(project) else (_("要先抽出居民监督员。"),)
+        blocked = () if parties.supervisors(project) else (_("要先有居民监督员。"),)
         return [
-            *([ActionButton(_("抽取居民监督员"), f"/projects/{project.code}/oversight")] if blocked else []),
+            *(
+                [ActionButton(_("查看监督员的安排"), f"/projects/{project.code}/oversight")]
+                if blocked
+                else []
+            ),
             ActionButton(
                 _("登记完成情况并报销"), _build_project_url(context, "record_purchase"), blocked, apart=True
             ),

@@ -158,7 +158,7 @@ WRONG_DATES = Refusal(
 # Milestones (X5)
 NOT_SUPERVISOR = Refusal(
     "not_supervisor",
-    N_("您不是这个项目抽签产生的监督员，不能办理。"),
+    N_("您不是这个项目的监督员，不能办理。"),
     N_("监督员名单见项目页。"),
     403,
 )

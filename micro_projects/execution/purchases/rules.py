@@ -24,7 +24,7 @@ NOT_SMALL = Refusal(
 NO_SUPERVISOR = Refusal(
     "purchase_unsupervised",
     N_("还没有可以监督这次采购或活动的居民监督员。"),
-    N_("请先在“谁在监督”页抽出监督员；监督员与您同户的，请由同事经办。"),
+    N_("监督员的安排见“谁在监督”页；监督员与您同户的，请由同事经办。"),
 )
 NOT_FOR_PURCHASE = Refusal(
     "not_for_purchase", N_("凭票报销的项目没有这一步。"), N_("请返回项目页，查看现在要办的事。")
