@@ -73,7 +73,7 @@ def test_a_member_summarises_the_moderators_own_proposal(batch, moderator_first)
             select(RoleHolding).filter_by(place_id=place.id, role="moderator")
         ).all():
             end_role(admin, place, holding, now.date(), now)
-        add_role_holding(admin, place, own.author_id, "moderator", now.date(), None, now)
+        add_role_holding(admin, place.id, own.author_id, "moderator", now.date(), None, now)
     batch.pass_days(2)
     assert "只包括2件中的1件" in batch.read("resident02")
     if moderator_first:
