@@ -41,12 +41,16 @@ class TourResult:
     doctor_findings: list[str]
     verify_findings: list[str]
     submissions: dict[str, dict[str, int]]
-    """For each of the three counts, the POSTs by "login path"."""
+    """For each of the four counts, the POSTs by "login path"."""
+    repair_submissions_to_settlement: int = 0
+    repair_state: str | None = None
+    """None if no repair was played."""
 
     @property
     def ok(self) -> bool:
         """Whether the journey was completed and both checks are clean."""
         completed = self.approved == self.proposals and self.tea_party_state == "settled"
+        completed &= self.repair_state in (None, "settled")
         return completed and not self.doctor_findings and not self.verify_findings
 
 
@@ -62,7 +66,7 @@ def run_tour(say: Say) -> TourResult:
 
 
 def play_journey(stage: Stage, folder: Path) -> TourResult:
-    """Take ten proposals to approval and the tea party to settlement; verify an evidence bundle kept in `folder`."""
+    """Take ten proposals to approval and two to settlement; verify an evidence bundle kept in `folder`."""
     batch = SmallBatch(stage)
     batch.open_year()
     counts_at_opening = _count_submissions(stage)
@@ -74,6 +78,9 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
         counts_at_approval - counts_at_opening,
         _count_submissions(stage) - counts_at_approval,
     )
+    counts_before_repair = _count_submissions(stage)
+    small_purchase.settle_repair(stage, batch.proposals[-1])
+    repair_counts = _count_submissions(stage) - counts_before_repair
     stage.go(stage.clock.at + timedelta(minutes=10))  # lets the signer cover the last entries
     with stage.app.app_context():
         approvals = db.session.scalars(select(Project.born_at)).all()
@@ -89,12 +96,15 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
             proposals=len(batch.proposals),
             approved=len(approvals),
             tea_party_state=project_queries.project(batch.proposals[0]).state,
+            repair_submissions_to_settlement=repair_counts.total(),
+            repair_state=project_queries.project(batch.proposals[-1]).state,
             doctor_findings=[f"{finding.check}: {finding.what}" for finding in examine(stage.app)],
             verify_findings=[f"{check}: {fault.where}: {fault.code}" for check, fault in faults],
             submissions={
                 "to_open_year": dict(counts_at_opening),
                 "to_approval": dict(to_approval),
                 "to_settlement": dict(to_settlement),
+                "repair_to_settlement": dict(repair_counts),
             },
         )
 

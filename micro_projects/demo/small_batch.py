@@ -65,7 +65,11 @@ class SmallBatch:
         stage, officer = self.stage, self.stage.by("officer")
         prices = {f"{code}-price": "4500" for code in self.proposals[1:2]}
         risk = {"risk-who": "社区工作站", **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS}}
-        page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices, **risk)
+        works = self._build_works_conditions()
+        files = (
+            {"maintainer-document": ("promise.jpg", picture(self.code, 90), "image/jpeg")} if works else None
+        )
+        page = officer.submit(f"/bulk/{self.code}/screening", "/screening", files, **prices, **risk, **works)
         stage.step("P4", "一张表登记初审、可行性、价格和表决条件", page)
         self._discuss()
         stage.step("P12", "商议公开生效，议事会记名表决", self._meet_after("D2"))
@@ -125,6 +129,24 @@ class SmallBatch:
         )
         stage.by("council01").submit(f"{session}/paper/review", "/paper/confirm")
         stage.go(stage.clock.at + timedelta(minutes=5))
+
+    def _build_works_conditions(self) -> dict[str, str]:
+        """Return the screening table's answers for works, which need a signed maintenance commitment."""
+        fields: dict[str, str] = {}
+        for code, idea in zip(self.proposals, self.ideas, strict=True):
+            if idea.kind == "works":
+                fields |= {
+                    f"{code}-consent": "none",
+                    f"{code}-consent_note": "在社区自己的场地维修。",
+                    f"{code}-maintainer": "signed",
+                    f"{code}-yearly_cost": "100",
+                    "maintainer-party": "public",
+                    "maintainer-who": "社区工作站",
+                    "maintainer-signed_by": "站长",
+                    "maintainer-signed_on": self._today(),
+                    "maintainer-starts_on": self._today(),
+                }
+        return fields
 
     def _today(self) -> str:
         """Return the simulated local date as a form value."""

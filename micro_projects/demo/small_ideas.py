@@ -1,4 +1,4 @@
-"""Ten fictional proposals under the simplified limit. The first is the tea party."""
+"""Ten fictional proposals under the simplified limit. The first is the tea party, the last the step repair."""
 
 from __future__ import annotations
 
@@ -19,6 +19,6 @@ SMALL_IDEAS = tuple(
         ("共享轮椅", "看病时借不到轮椅。", "买六辆，免费借用。", "行动不便的居民", "goods", 5400),
         ("图书角添绘本", "孩子的书又少又旧。", "买三百册绘本。", "200 个孩子", "goods", 9000),
         ("便民工具箱", "小修小补缺工具。", "买电钻和梯子供借用。", "全体居民", "goods", 2600),
-        ("更换乒乓球台", "球台已经开裂。", "换两张新球台。", "50 位球友", "goods", 7000),
+        ("修补门前台阶", "台阶缺角，容易绊倒。", "请师傅补好三级台阶。", "来办事的居民", "works", 3400),
     )
 )

@@ -1,4 +1,4 @@
-"""Demo steps for a small activity that staff run themselves, from approval to settlement."""
+"""Demo steps for a small activity that staff run themselves and for a small repair, from approval to settlement."""
 
 from __future__ import annotations
 
@@ -19,19 +19,32 @@ EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体�
 
 def settle(stage: Stage, code: str) -> executing.Work:
     """Take an approved small service to settlement: supervisors, the activity, acceptance and reimbursement."""
-    work, path = executing.known(stage, code), f"/projects/{code}"
+    work = executing.known(stage, code)
     day = _find_supervisors(stage, code)
     _record_activity(stage, work, day)
+    _accept_and_reimburse(stage, code, "认识了好几位老邻居，下次还来。")
+    return work
+
+
+def settle_repair(stage: Stage, code: str) -> None:
+    """Take an approved small repair to settlement. The handyman only signs a receipt."""
+    work = executing.known(stage, code)
+    _record_repair(stage, work, _find_supervisors(stage, code))
+    _accept_and_reimburse(stage, code, "补得平整，不绊脚了。", signed_by="站长")
+
+
+def _accept_and_reimburse(stage: Stage, code: str, impression: str, **handover: str) -> None:
+    """Have a recorded claim checked, accepted, posted as notice E3 and paid."""
+    path = f"/projects/{code}"
     supervisor = stage.by(executing.supervisors(stage, code)[0])
     checklist = supervisor.get(f"{path}/acceptance/cosign")
     supervisor.send(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
-    stage.by("resident12").submit(f"{path}/acceptance", "/impressions", text="认识了好几位老邻居，下次还来。")
-    page = stage.by("officer").submit(f"{path}/acceptance/accept", "/accept")
+    stage.by("resident12").submit(f"{path}/acceptance", "/impressions", text=impression)
+    page = stage.by("officer").submit(f"{path}/acceptance/accept", "/accept", None, **handover)
     stage.step("X8", "监督员会签，街道核对票据并验收", page)
     proposing.see_through(stage, f"{code}-E3")
     page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
     stage.step("X9", "财务报销并决算，结余退回", page)
-    return work
 
 
 def _find_supervisors(stage: Stage, code: str) -> date:
@@ -101,3 +114,22 @@ def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
         **fields,
     )
     stage.step("X5", "社区自办，登记场次、反馈和票据", page)
+
+
+def _record_repair(stage: Stage, work: executing.Work, day: date) -> None:
+    """Enter the photos before and after, and the handyman's receipt, in one form."""
+    files = {
+        moment: (f"{moment}.jpg", illustrate(work.title, moment), "image/jpeg")
+        for moment in ("before", "after")
+    }
+    files["receipts-0-scan"] = ("receipt.jpg", picture(work.code, 90), "image/jpeg")
+    fields = {
+        "text": "请师傅修了一天，现场已清理。",
+        "receipts-0-seller": "何师傅",
+        "receipts-0-title": "人工、水泥和防滑砖",
+        "receipts-0-amount": work.approved.plain(),
+        "receipts-0-issued_on": day.isoformat(),
+        "declared": "y",
+    }
+    page = stage.by("worker1").submit(f"/projects/{work.code}/purchase", "/purchase", files, **fields)
+    stage.step("X5", "请师傅维修，登记前后照片和收据", page)

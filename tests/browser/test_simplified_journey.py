@@ -80,7 +80,7 @@ def fill(control, value):
         control.fill(value)
 
 
-def test_ten_small_proposals_are_approved_and_the_tea_party_is_settled(page, tmp_path):
+def test_ten_small_proposals_are_approved_and_the_tea_party_and_repair_are_settled(page, tmp_path):
     server, stage = open_stage(tmp_path, print, start=START)
     create_plain = stage.create_visitor
     stage.create_visitor = lambda login: (
@@ -94,6 +94,7 @@ def test_ten_small_proposals_are_approved_and_the_tea_party_is_settled(page, tmp
         stage.close()
         server.shutdown()
     assert result.ok, result
-    assert result.days_to_approval <= 25
-    assert 0 < result.staff_submissions_to_approval <= 35
-    assert 0 < result.staff_submissions_to_settlement <= 12
+    assert result.days_to_approval <= 19
+    assert 0 < result.staff_submissions_to_approval <= 18
+    assert 0 < result.staff_submissions_to_settlement <= 9
+    assert 0 < result.repair_submissions_to_settlement <= 12

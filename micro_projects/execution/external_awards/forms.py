@@ -50,9 +50,9 @@ class BidRow(Row):
         _l("单位类别"),
         # The default is empty, so that an untouched row counts as blank.
         choices=[
-            SelectChoice("", _l(KINDS["company"])),
-            SelectChoice("social", _l(KINDS["social"])),
-            SelectChoice("individual", _l(KINDS["individual"])),
+            SelectChoice("" if kind == "company" else kind, _l(label))
+            for kind, label in KINDS.items()
+            if kind != "staff"
         ],
         default="",
     )

@@ -30,7 +30,7 @@ COST = Money.yuan(6_000)
 
 @pytest.mark.integration
 @pytest.mark.each_database
-def test_small_purchase_is_settled_in_twelve_form_submissions(works, forms):
+def test_small_purchase_with_its_own_draw_is_settled_in_eleven_form_submissions(works, forms):
     works.overseen = False
     works.born(COST, "service", title="长者茶话会")
     stage, sent = Stage(works.app, works.clock, forms.connect, PASSWORD, lambda line: None), []
@@ -38,7 +38,7 @@ def test_small_purchase_is_settled_in_twelve_form_submissions(works, forms):
         stage.by(login).client.event_hooks["request"].append(lambda request: sent.append(request.method))
     small_purchase.settle(stage, works.code)
     assert findings() == []
-    assert sent.count("POST") == 12
+    assert sent.count("POST") == 11
     project = works.project
     account, (claim,) = queries.settlement(project.id), queries.payments(project.id)
     assert (account.paid, account.retention, account.remainder) == (Money.yuan(5_820), ZERO, Money.yuan(180))
