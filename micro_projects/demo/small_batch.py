@@ -85,6 +85,7 @@ class SmallBatch:
     def _discuss(self) -> None:
         """Let the open discussion run its course, and have the moderator close it with a summary (P7–P9)."""
         stage = self.stage
+        stage.go(stage.clock.at + timedelta(minutes=5))  # lets the scheduler publish D1 today
         stage.by("resident12").submit(
             f"/proposals/{self.proposals[0]}/discussion", text="赞成，希望提前一天通知老人。", stance="for"
         )
