@@ -86,8 +86,8 @@ def test_a_proposal_with_only_the_required_fields_is_evaluated_after_eight_skips
             expect(page.locator("main")).to_contain_text("automatic reply")
         elif offer.startswith("Rate"):
             page.check("[name=solved][value=yes]")
-            page.check("[name=satisfaction][value='5']")
-            submit_form(page, "solved")
+            with page.expect_navigation():
+                page.click("[name=satisfaction][value='5']")
         page.goto(own_url)
 
     expect(panel.get_by_role("button", name="Skip")).to_have_count(0)
@@ -114,7 +114,7 @@ def test_all_four_communities_move_on_after_an_objection(
     page.goto("/demo")
     page.click("form[action='/demo/FT-ZY/try'] button")
     page.locator("main a[href*='/object']").first.click()
-    page.check("[name=about][value=procedure]")
+    page.select_option("[name=about]", "procedure")
     page.fill("main [name=text]", "公示贴得太高，看不清。")
     submit_form(page, "text")
     objection_url = page.url

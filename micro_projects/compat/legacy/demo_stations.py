@@ -73,7 +73,7 @@ def to_count(year: Year) -> None:
 def to_result_notice(year: Year) -> None:
     """Demo step: adopt the vote's result and post its notice (P12, P13)."""
     session = meeting.hold(year.stage, year.place, lambda text: (15, 0, 1))
-    year.stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
+    year.stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")  # zh only
     notice_stops.post(year.stage, f"{year.code}-D3")
 
 
