@@ -59,7 +59,7 @@ def plan_supervisors(community: Community) -> Iterator[Task]:
         if (lacking := _count_missing_volunteers(community, project)) > 0:
             url = f"/projects/{code}/supervise"
             yield Task(code, partial(community.invite_residents, lacking, url, "/supervise", declared="y"))
-        elif call.lot_due_at is not None:
+        elif call.lot_due_at is not None and community.now >= call.consent_until:
             yield Task(
                 code,
                 partial(executing.prepare_draw, community.stage, code, community.now + timedelta(hours=12)),
