@@ -6,6 +6,7 @@ import pytest
 
 from builders.batches import open_batch, propose
 from builders.cycles import opened
+from builders.page_navigation import Person
 from builders.proposals import OTHER, Story
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -21,6 +22,7 @@ from micro_projects.verification.verifying.command import verify
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
+from support.statements import SIGNED_IN, record_statements
 
 pytestmark = pytest.mark.founded
 NOTICE = "FT-LH-2026B2-C1"
@@ -68,3 +70,15 @@ def test_older_rules_keep_their_period_and_doctor_finds_a_skipped_one(story):
     assert [finding.what for finding in check_skipped_periods()] == [
         f"notice {NOTICE}.2 has no period, but its rules needed one"
     ]
+
+
+@pytest.mark.integration
+def test_planning_and_posting_forms_stay_within_the_query_budget(story):
+    worker = Person(story.begin(RULES).app, "worker1")
+    counts = {}
+    for url in ("/c/FT-LH/cycles/new", "/c/FT-LH/2026/batches/new", "/notices/FT-LH-2026-C1/report"):
+        worker.open(url)
+        with record_statements() as statements:
+            worker.open(url)
+        counts[url] = len(statements)
+    assert max(counts.values()) <= SIGNED_IN, counts
