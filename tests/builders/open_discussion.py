@@ -11,9 +11,9 @@ SUMMARY = "多数居民赞成；有人担心噪音，答复是改在下午。"
 
 
 class DiscussedBatch(Batch):
-    def open_pair(self):
+    def open_pair(self, second_author="resident02"):
         """Take two small proposals to the moment at which D1 takes effect."""
-        tea, seats = self.review(), self.review(TEXT, "resident02")
+        tea, seats = self.review(), self.review(TEXT, second_author)
         self.close_window()
         self.clear_notice(tea, "D1")
         return tea, seats

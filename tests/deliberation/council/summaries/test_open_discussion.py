@@ -66,7 +66,7 @@ def test_silence_advances_nothing_and_a_member_replaces_a_late_moderator(batch):
 
 @pytest.mark.parametrize("moderator_first", [True, False])
 def test_a_member_summarises_the_moderators_own_proposal(batch, moderator_first):
-    tea, own = batch.open_pair()
+    tea, own = batch.open_pair("resident30")  # not of the first author's household
     with begin_write() as now:
         place, admin = batch.founded.place(), batch.as_("admin")
         for holding in db.session.scalars(
@@ -75,11 +75,11 @@ def test_a_member_summarises_the_moderators_own_proposal(batch, moderator_first)
             end_role(admin, place, holding, now.date(), now)
         add_role_holding(admin, place.id, own.author_id, "moderator", now.date(), None, now)
     batch.pass_days(2)
-    assert "只包括2件中的1件" in batch.read("resident02")
+    assert "只包括2件中的1件" in batch.read("resident30")
     if moderator_first:
-        batch.summarise("resident02")
+        batch.summarise("resident30")
         assert (tea.state, own.state) == ("advanced", "deliberating")
-        batch.summarise("resident02", 403)
+        batch.summarise("resident30", 403)
     batch.summarise("council05")
     assert (tea.state, own.state) == ("advanced", "advanced")
     assert len(queries.list_summaries(batch.cycle_id)) == 1 + moderator_first
