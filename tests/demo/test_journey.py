@@ -97,10 +97,7 @@ def test_a_proposal_with_only_the_required_fields_is_evaluated_after_eight_skips
         assert project.state == "closed"
         assert oversight_queries.visits(project.id)
         assert evaluation is not None
-        assert (
-            evaluation_queries.count_by_channel(evaluation.id).get("web", 0) + (evaluation.own_answers or 0)
-            == 1
-        )
+        assert evaluation_queries.count_by_channel(evaluation.id)["web"] == 1
         assert [str(finding) for finding in doctor.examine(app)] == []
 
 
