@@ -204,6 +204,8 @@ def _plan_cycle(stage: Stage, year: Year) -> None:
         year="2026",
         preview="1",
         **MONEY,
+        supervisor_panel="",
+        evaluation_by_roll="",
         **{name: f"{year._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()},
     )
     stage.by("moderator").send(plan, confirm="1")
