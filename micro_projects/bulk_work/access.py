@@ -2,4 +2,4 @@
 
 from micro_projects.web.access import role
 
-ACTS = {"bulk.open": role("worker", "officer", "district", "counsel")}
+ACTS = {"bulk.open": role("worker", "officer", "district", "counsel", "committee")}

@@ -14,6 +14,7 @@ from micro_projects.bulk_work.approval import ApprovalTable
 from micro_projects.bulk_work.conditions import ConditionTable
 from micro_projects.bulk_work.notice_posting import PostingTable
 from micro_projects.bulk_work.opinions import OpinionTable
+from micro_projects.bulk_work.prior_review import PriorReviewTable
 from micro_projects.bulk_work.screening import ScreeningTable
 from micro_projects.bulk_work.table import BulkTable
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -26,6 +27,7 @@ from micro_projects.web.access import may
 
 TABLES: dict[str, type[BulkTable[Any]]] = {
     "screening": ScreeningTable,
+    "review": PriorReviewTable,
     "opinions": OpinionTable,
     "conditions": ConditionTable,
     "approval": ApprovalTable,
@@ -38,13 +40,13 @@ def list_batch_links(actor: Actor | None, cycle: Cycle) -> list[tuple[str, str]]
     return [
         (_(table.title), url_for("bulk.edit_table", code=cycle.code, step=step))
         for step, table in TABLES.items()
-        if may(actor, table.permission, cycle.place_id, cycle.path)
+        if table.applies_to(cycle) and may(actor, table.permission, cycle.place_id, cycle.path)
     ]
 
 
 def list_task_links(actor: Actor, tasks: Sequence[TaskItem]) -> list[tuple[str, str]]:
     """Return (label, URL) of each table that covers several of the actor's tasks, in at most one query."""
-    steps = {table.record_endpoint: step for step, table in TABLES.items()}
+    steps = {table.record_endpoint: step for step, table in TABLES.items() if table.has_record_tasks}
     covered = [
         (steps[task.endpoint], task.args["code"])
         for task in tasks

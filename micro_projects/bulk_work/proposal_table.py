@@ -57,7 +57,11 @@ class ProposalTable(BulkTable[Proposal]):
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
         """Create a proposal's row."""
-        facts = (record.kind and _(KINDS[record.kind]), self.get_amount(record))
+        facts = (
+            record.kind and _(KINDS[record.kind]),
+            self.get_amount(record),
+            record.by_committee and _("居委会提案"),
+        )
         return Row(
             record,
             record.code,

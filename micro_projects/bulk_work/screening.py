@@ -18,8 +18,8 @@ from micro_projects.deliberation.discussion.opinions.review_actions import Revie
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import ASPECTS, can_record
-from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm
-from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
+from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, offer_grounds
+from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.proposals.proposal.rules import LONGEST_TEXT, list_open_fields
 from micro_projects.web.access import may
@@ -112,12 +112,17 @@ class ScreeningTable(BaseConditionTable):
     def get_warning(self, proposal: Proposal) -> str:
         """Point out a ground that community staff noted."""
         ground = self.noted_grounds.get(proposal.id)
-        return str(_("社区提示可能涉及：%(ground)s", ground=_(NEGATIVE_LIST[ground]))) if ground else ""
+        return (
+            str(_("社区提示可能涉及：%(ground)s", ground=list_grounds(self.cycle.pack)[ground]))
+            if ground
+            else ""
+        )
 
     def build_form(self, proposal: Proposal) -> RowForm:
         """Ask for what the author left open, and for what the simplified procedure adds to screening."""
         form, open_fields = ScreeningRow(prefix=proposal.code), list_open_fields(proposal)
         ruleset = self.cycle.pack
+        offer_grounds(form, ruleset)
         may_be_small = ruleset.procedure == "simplified" and proposal.estimate.fen <= ruleset.simplified_limit
         wanted = {
             "kind": "kind" in open_fields,

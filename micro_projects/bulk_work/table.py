@@ -98,6 +98,8 @@ class BulkTable(ABC, Generic[Record]):
     permission: ClassVar[str]
     record_endpoint: ClassVar[str]
     """The page that does the same for a single record."""
+    has_record_tasks: ClassVar[bool] = True
+    """Whether the tasks that link to that page are for this step."""
     record_heading: ClassVar[str]
     columns: ClassVar[Sequence[Column]] = ()
     needs_preview: ClassVar[bool] = True
@@ -122,6 +124,11 @@ class BulkTable(ABC, Generic[Record]):
         for row in self.rows:
             row.selected = row.code in self.ticked if submitted else not row.warning
             row.form.version.data = row.form.version.data or self.get_version(row.record)
+
+    @classmethod
+    def applies_to(cls, cycle: Cycle) -> bool:
+        """Return whether a batch's rules have this step."""
+        return True
 
     @abstractmethod
     def build_sections(self) -> Mapping[str, Form]:

@@ -15,7 +15,9 @@ from wtforms import (
     IntegerField,
     SelectField,
     SelectMultipleField,
+    StringField,
     SubmitField,
+    TextAreaField,
 )
 from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, StopValidation
@@ -26,10 +28,10 @@ from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
-from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.cycles.ruleset.validation import Fault
 from micro_projects.kernel.money import Money
-from micro_projects.web.forms import Form, MoneyField
+from micro_projects.web.forms import Form, MoneyField, reject_personal_numbers
 
 _REQUIRED = InputRequired(_l("请填写这一项。"))
 _DATE_ERROR = _l("请填写像 2026-03-02 这样的日期。")
@@ -127,7 +129,7 @@ def inputs(entry: RuleSpec) -> list[Input]:
 
 
 def _build_rule_field(rule_input: Input) -> Any:
-    """Build the WTForms field that suits a cycle rule's type: checkbox, choice, money, percentage or integer."""
+    """Build the WTForms field that suits a cycle rule's type: checkbox, text, choice, money, percentage or integer."""
     entry = rule_input.entry
     label = _l(entry.label)
     if rule_input.part:
@@ -135,6 +137,8 @@ def _build_rule_field(rule_input: Input) -> Any:
     choices = [SelectChoice(code, _l(choice_label)) for code, choice_label in entry.words.items()]
     if entry.unit == YES:
         return BooleanField(label)
+    if entry.unit in (TEXT, LINES):
+        return (StringField if entry.unit == TEXT else TextAreaField)(label, [reject_personal_numbers])
     if entry.unit == ONE:
         return SelectField(label, choices=choices)
     if entry.unit == SEVERAL:
@@ -186,6 +190,9 @@ class PlanCycle(Form):
         choices space-separated), or None if it could not be parsed.
         """
         data = self[one.name].data
+        if one.entry.unit in (TEXT, LINES):
+            lines = dict.fromkeys(line.strip() for line in (data or "").splitlines() if line.strip())
+            return ("\n" if one.entry.unit == LINES else " ").join(lines)
         if one.entry.unit == SEVERAL:
             return " ".join(code for code in one.entry.words if code in (data or ()))
         return data.fen if isinstance(data, Money) else data

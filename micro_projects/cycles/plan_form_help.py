@@ -15,7 +15,7 @@ from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.display import amount, format_value, usual_source
 from micro_projects.cycles.ruleset.groups import ENTRIES, GROUPS
-from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.web.i18n.locale import get_wording_key
 
 _DEFAULT_RULESET = build_ruleset()
@@ -150,7 +150,7 @@ def _format_field_value(rule_input: Input, value: Any) -> str:
 
 
 def _format_unit(entry: RuleSpec) -> str:
-    """Return the unit label to display after a rule's input; empty for money, choices and booleans."""
-    if entry.unit in (MONEY, ONE, SEVERAL, YES):
+    """Return the unit label to display after a rule's input; empty for money, text, choices and booleans."""
+    if entry.unit in (MONEY, ONE, SEVERAL, YES, TEXT, LINES):
         return ""
     return "%" if entry.unit == SHARE else _(entry.unit, n="").strip()

@@ -21,6 +21,7 @@ class Preset:
 _BASE = Ruleset(
     open_discussion=True,
     by_kind=True,
+    committee_proposals=True,
     posting_photo_optional=True,
     skip_repeated_notice=True,
     supervisor_panel=True,

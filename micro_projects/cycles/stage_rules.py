@@ -51,6 +51,8 @@ BY_COUNCIL = {
     "decided": N_("议事会的表决结果正在公示，有不同意见可以提异议。"),
 }
 """Replacements for `WORDS` when the council decides instead of the residents."""
+BEFORE_REVIEW = N_("提案征集已经结束，初审后由%(body)s审议；每件提案的去向和理由都会公示。")
+"""The replacement for ``screening`` when the rules name a body for prior review."""
 NOTHING_BUILT = N_("本年度已经结束，没有立项，账也结清了。")
 """The replacement for ``ended`` when the cycle produced no project."""
 

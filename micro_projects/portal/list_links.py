@@ -59,7 +59,9 @@ def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence
             [
                 *([(_("公开讨论和商议小结"), "council.show_summary", cycle_args)] if has_summary else []),
                 (_("还没有答复的提问"), "deliberation.questions", cycle_args),
-                (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", cycle_args),
+                (_("前置审议"), "proposals.show_prior_review", cycle_args)
+                if cycle.pack.prior_review_body
+                else (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", cycle_args),
                 (_("观点征集"), "viewpoints.listing", place_args),
                 (_("协商会"), "forums.forums", place_args),
                 (_("议事会会议"), "council.sessions", place_args),

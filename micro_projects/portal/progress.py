@@ -46,6 +46,8 @@ class Progress:
         if stage_rules.EXECUTE in self.standing.left_out:
             return str(_(stage_rules.NOTHING_BUILT))
         reason = self.standing.why
+        if reason == "screening" and self.cycle.pack.prior_review_body:
+            return str(_(stage_rules.BEFORE_REVIEW, body=self.cycle.pack.prior_review_body))
         council_wording = stage_rules.BY_COUNCIL.get(reason) if self.by_council else None
         return str(_(council_wording or stage_rules.WORDS[reason]))
 

@@ -18,7 +18,8 @@ from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.pool.display import describe_next_batch
-from micro_projects.proposals.proposal import actions, display, page_queries, queries, rules
+from micro_projects.proposals.prior_review import queries as prior_review_queries
+from micro_projects.proposals.proposal import actions, authorship, display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.submission_form import ProposalForm, finish_draft
@@ -43,7 +44,7 @@ def restrict_draft_access() -> None:
     code = str((request.view_args or {}).get("code", ""))
     actor = get_actor_or_none() if code.startswith("draft-") else None
     if actor is not None and actor.bound_by and (draft := queries.find(code)) is not None:
-        require(draft.author_id == actor.person_id or is_worker(actor, draft.path), rules.NO_PROPOSAL)
+        require(authorship.is_author(actor, draft) or is_worker(actor, draft.path), rules.NO_PROPOSAL)
 
 
 @bp.before_request
@@ -69,6 +70,7 @@ def new(place: str, year: Slug) -> Any:
     cycle = cycle_queries.cycle(place, year)
     actions.require_opened(cycle)
     form = ProposalForm(cycle.place_id, resident=request.args.get("resident"))
+    form.by_committee.data = get_actor().roll_entry(cycle.place_id) is None and not form.resident.data
     if earlier_code := request.args.get("again"):
         earlier = queries.by_code(earlier_code)
         require_author(get_actor(), earlier)
@@ -99,7 +101,7 @@ def new_post(place: str, year: Slug) -> Any:
     )
 
 
-def _create_draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
+def _create_draft(form: ProposalForm, cycle: Any, at: Any) -> Proposal:
     """Create and return a draft proposal from the form's values."""
     return actions.draft(
         get_actor(),
@@ -109,6 +111,7 @@ def _create_draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
         entry=_find_roll_entry(form.resident.data, cycle.place_id),
         organisation=form.organisation.data or "",
         survey_answers=form.survey_answers.data,
+        by_committee=form.by_committee.data,
     )
 
 
@@ -139,6 +142,7 @@ def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price
         listed=get_actor().roll_entry(cycle.place_id) is not None,
         extra=list(extra),
         proposal=None,
+        for_committee=authorship.may_propose_as_committee(get_actor(), cycle),
         price_guidance=price_guidance,
     )
 
@@ -198,6 +202,7 @@ def _render_edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), pric
         next_batch=describe_next_batch(details.place.id, now()),
         worker=False,
         listed=True,
+        for_committee=False,
         extra=list(extra),
         proposal=proposal,
         price_guidance=price_guidance,
@@ -396,6 +401,7 @@ def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
         form=form,
         sheet=details,
         proposal=details.proposal,
+        review=prior_review_queries.find_review(details.proposal),
         days_owed=display.is_appeal_extended(details, now()),
         extra=list(extra),
         **WORDS,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions import rules as condition_rules
+from micro_projects.proposals.prior_review.rules import RESULTS
 from micro_projects.proposals.proposal import grounds
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.screening import overdue_actions
@@ -23,6 +24,19 @@ KINDS = (
         N_("初审结束后公开全部提案：文本、附议人数、初审结论和理由；申诉、异议成立后的补充公示也是这一类。"),
         "proposal.disclose",
         days="notice_days.D1",
+    ),
+    DisclosureKind(
+        "prior_review.recorded",
+        N_("前置审议记录"),
+        N_("实施细则指定的机构审议一批提案后公开：每件是同意提交还是退回，以及理由。"),
+        "proposal.prior_review",
+        days="screening_days",
+    ),
+    DisclosureKind(
+        "prior_review.overdue",
+        N_("前置审议逾期"),
+        N_("前置审议没有按期办结时公开；提案继续等待。"),
+        "proposal.note_overdue",
     ),
     DisclosureKind(
         "proposal.withdrawn",
@@ -87,7 +101,8 @@ CODES = {
     "aspect": condition_rules.ASPECTS,
     "condition": condition_rules.CONDITIONS,
     "condition_state": condition_rules.STATES,
-    "ground": grounds.NEGATIVE_LIST | grounds.LEGAL_GROUNDS,
+    "ground": grounds.NEGATIVE_LIST | grounds.LEGAL_GROUNDS | grounds.LOCAL_GROUNDS,
+    "prior_review": RESULTS,
     "held_by": {"council": N_("居民议事会"), "officer": N_("街道"), "district": N_("区")},
     "level": condition_rules.LEVELS,
     "notice.kind": {"": N_("没有填写")},

@@ -33,6 +33,7 @@ from micro_projects.proposals.notice_queries import get_result_release_time as g
 from micro_projects.proposals.notice_queries import has_full_notice as has_full_notice
 from micro_projects.proposals.notice_queries import select_result_release_time as select_result_release_time
 from micro_projects.proposals.notice_queries import was_notice_posted as was_notice_posted
+from micro_projects.proposals.prior_review.queries import IS_PENDING
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
 
@@ -275,12 +276,12 @@ def without_d1(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
-    """Build the query for open cycles past their proposal period with nothing left to screen and no notice of
+    """Build the query for open cycles past their proposal period with nothing to screen or review and no notice of
     proposals (D1). Selects cycle id, end of the period and the last proposal state change.
     """
     of_cycle = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     of_cycle = of_cycle.where(SubjectRow.cycle_id == Phase.cycle_id).correlate(Phase)
-    pending = of_cycle.where(Proposal.state.in_(("submitted", "seconded"))).exists()
+    pending = of_cycle.where(Proposal.state.in_(("submitted", "seconded")) | IS_PENDING).exists()
     last = (
         select(func.max(Proposal.state_since))
         .join(SubjectRow, SubjectRow.id == Proposal.id)

@@ -23,6 +23,7 @@ from micro_projects.proposals.listing import queries as listing_queries
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.pool import tasks as pool_tasks
+from micro_projects.proposals.prior_review import tasks as prior_review_tasks
 from micro_projects.proposals.proposal import (
     actions,
     author_queries,
@@ -247,6 +248,7 @@ BINDINGS = (
     cycle_hookspecs.select_rule_pack_released.bind(cycle_postponement.is_ruleset_in_effect),
     web_hookspecs.list_desk_items.bind("proposals", task_queries.list_tasks),
     web_hookspecs.list_desk_items.bind("proposals.pool", pool_tasks.list_tasks),
+    web_hookspecs.list_desk_items.bind("proposals.prior_review", prior_review_tasks.list_tasks),
     disclosure_hookspecs.notice_posted.bind(disclosure_actions.note_texts),
     disclosure_hookspecs.notice_released.bind("proposal", gate_opened),
     disclosure_hookspecs.notice_released.bind("cycle", cycle_postponement.gate_opened),

@@ -14,6 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
 from micro_projects.proposals.listing import queries as listing_queries
+from micro_projects.proposals.prior_review.integrity import check_prior_reviews
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import (
     Decision,
@@ -193,4 +194,14 @@ def listed() -> Iterator[Finding]:
         yield Finding(LISTED, f"cycle {code}: its proposal list differs from the submitted proposals")
 
 
-CHECKS = (seconds, gates, versions, texts, disclosed, check_explicit_decisions, similar_terms, listed)
+CHECKS = (
+    seconds,
+    gates,
+    versions,
+    texts,
+    disclosed,
+    check_explicit_decisions,
+    check_prior_reviews,
+    similar_terms,
+    listed,
+)

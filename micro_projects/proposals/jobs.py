@@ -16,6 +16,7 @@ from micro_projects.proposals import cycle_postponement, due_queries, notice_que
 from micro_projects.proposals.conditions import reminders
 from micro_projects.proposals.pool import jobs as pool_jobs
 from micro_projects.proposals.pool.rules import DRAFT_LIFE, compute_draft_expiry
+from micro_projects.proposals.prior_review import jobs as prior_review_jobs
 from micro_projects.proposals.proposal import actions, disclosure_actions, outage_extensions, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
 from micro_projects.proposals.screening import appeal_jobs, decision_actions, overdue_actions
@@ -216,6 +217,7 @@ def refusal_stands(due: Due, now: datetime) -> None:
 JOBS = (
     cycle_postponement.JOB,
     *pool_jobs.JOBS,
+    *prior_review_jobs.JOBS,
     Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
     Job(
         "proposal.fail_seconding",

@@ -24,7 +24,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
 from micro_projects.proposals.pool.rules import compute_draft_expiry
-from micro_projects.proposals.proposal import outage_extensions, rules
+from micro_projects.proposals.proposal import authorship, outage_extensions, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.page_queries import is_impartial as apart_from
 
@@ -36,6 +36,7 @@ CONDITIONS = N_("补齐表决条件：%(title)s")
 CONSENT = N_("请场地的权利人书面同意：%(title)s")
 FINISH = N_("草稿还没提交：%(title)s")
 APPEAL = N_("初审没有通过，可以申诉一次：%(title)s")
+APPEAL_RETURN = N_("前置审议退回，可以申诉一次：%(title)s")
 HEAR = N_("召集议事会决定申诉：%(title)s")
 AMEND = N_("异议成立，请修改文本：%(title)s")
 D3_FIRST = N_("决议公开期满，异议都已办结")
@@ -72,7 +73,7 @@ def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     items: list[TaskItem] = _list_appeal_tasks(actor, now)
     for proposal, cycle, screening, _rerun, appeal, ends_at in rows:
         moved_away = proposal.state == "draft" and actor.roll_entry(proposal.place_id) is None
-        if proposal.author_id == actor.person_id and not moved_away:
+        if authorship.is_author(actor, proposal) and (proposal.by_committee or not moved_away):
             author_tasks = _list_author_tasks(
                 proposal, rewrite_deadlines.get(proposal.id), appeal, ends_at, now
             )
@@ -211,7 +212,8 @@ def _list_author_tasks(
         return [_build_task(FINISH, "proposals.edit", proposal, ends_at)]
     if proposal.state == "screened_out":
         may_appeal = appeal is None and (ends_at is None or now < ends_at)
-        return [_build_task(APPEAL, "proposals.proposal", proposal, ends_at)] if may_appeal else []
+        label = APPEAL_RETURN if proposal.prior_review == "returned" else APPEAL
+        return [_build_task(label, "proposals.proposal", proposal, ends_at)] if may_appeal else []
     if rewrite_by is None or proposal.state == "advanced":
         return []
     return [_build_task(AMEND, "proposals.proposal", proposal, rewrite_by)]

@@ -21,9 +21,19 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.listing.pages import render_proposals
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.proposal import deferrals, display, page_queries, queries, redacted_text, rules
+from micro_projects.proposals.prior_review import queries as prior_review_queries
+from micro_projects.proposals.prior_review.rules import RESULTS
+from micro_projects.proposals.proposal import (
+    authorship,
+    deferrals,
+    display,
+    page_queries,
+    queries,
+    redacted_text,
+    rules,
+)
 from micro_projects.proposals.proposal.forms import PlainForm
-from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
+from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, list_grounds
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import HasText, ProposalVersion
 from micro_projects.proposals.proposal.procedure import is_simplified
@@ -40,7 +50,9 @@ WORDS = {
     "states": STATES,
     "tones": TONES,
     "is_simplified": is_simplified,
-    "negative_list": NEGATIVE_LIST,
+    "list_grounds": list_grounds,
+    "needs_seconders": authorship.needs_seconders,
+    "review_results": RESULTS,
     "legal_grounds": LEGAL_GROUNDS,
 }
 """Label tables passed to this package's templates."""
@@ -73,7 +85,7 @@ def proposal(code: str) -> Any:
     details = page_queries.load_proposal_page(code, place_entry, judge_id)
     record = details.proposal
     can_read_draft = actor is not None and (
-        record.author_id == actor.person_id or is_worker(actor, record.path)
+        authorship.is_author(actor, record) or is_worker(actor, record.path)
     )
     require(record.is_public or can_read_draft, rules.NO_PROPOSAL)
     until = display.deadline(details)
@@ -93,6 +105,7 @@ def proposal(code: str) -> Any:
         sheet=details,
         p=record,
         text=text or details.draft,
+        review=prior_review_queries.find_review(record),
         screened_because=screening_reason,
         until=until,
         state=display.get_state_label(details.proposal, timeline),

@@ -174,7 +174,7 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
         _draft_resolution(
             proposal.id,
             proposal.code,
-            proposal.title,
+            proposal.labelled_title,
             cost_of(texts[proposal.id], current_opinions.get(proposal.id)),
             texts[proposal.id].text_hash,
             at,

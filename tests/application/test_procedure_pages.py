@@ -23,7 +23,7 @@ def read_page(name, suffix):
 def parse_default(cell):
     """Return a table cell as the rule set stores it: yuan in fen, percentages in basis points."""
     if cell.startswith("`"):
-        return {"`True`": True, "`False`": False}.get(cell, cell.strip("`"))
+        return {"`True`": True, "`False`": False, '`""`': ""}.get(cell, cell.strip("`"))
     number = Decimal(re.search(r"[\d,.]+", cell)[0].replace(",", ""))
     return number * 100 if "¥" in cell or "%" in cell else number
 

@@ -15,7 +15,7 @@ from micro_projects.cycles.forms import PlanCycle, build_initial_data, inputs
 from micro_projects.cycles.ruleset import display, validation
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.groups import ENTRIES, GROUPS
-from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from support.code import ROOT
 
 RULES = [f.name for f in fields(Ruleset) if f.name != "name"]
@@ -24,6 +24,10 @@ RULES = [f.name for f in fields(Ruleset) if f.name != "name"]
 def non_default_value(entry: RuleSpec) -> tuple[str, Any]:
     """Something else than usual that may be typed, and what the pack then holds."""
     value = getattr(Ruleset(), entry.name)
+    if entry.unit == TEXT:
+        return " 社区党委 ", "社区党委"
+    if entry.unit == LINES:
+        return "旅游\r\n\r\n 发放现金\r\n旅游", "旅游\n发放现金"
     if entry.unit == YES:
         return ("" if value else "y"), not value
     if entry.unit in (ONE, SEVERAL):

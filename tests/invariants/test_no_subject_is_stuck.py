@@ -39,6 +39,8 @@ ACTS: dict[str, dict[str, str]] = {
         "fail_seconding": "proposal.fail_seconding",
         "screen_in": "proposal.screen",
         "screen_out": "proposal.screen",
+        "send_back": "proposal.prior_review",
+        "skip_seconding": "proposal.submit proposal.admit",
         "readmit": BY_MOTION,
         "begin": "proposal.begin",
         "merge": "deliberation.answer_merge",

@@ -42,6 +42,7 @@ from micro_projects.proposals.locations.rules import Location
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.actions import add_photo
+from micro_projects.proposals.prior_review.rules import RESULTS
 from micro_projects.proposals.proposal import actions, page_queries, redacted_text, rules
 from micro_projects.proposals.proposal.forms import DraftForm
 from micro_projects.proposals.proposal.machine import STATES
@@ -71,6 +72,8 @@ class Proposal(Schema):
     kind = Choice(["", *KINDS], **describe("Empty until staff have filled it in."))
     estimate_fen = fields.Integer(attribute="estimate.fen", **describe("0 until staff have filled it in."))
     supporters = fields.Integer(attribute="seconds")
+    by_committee = fields.Boolean(**describe("Made by the residents' committee in its own name."))
+    prior_review = Choice(["", "pending", *RESULTS], **describe("A returned proposal is screened_out."))
     version = fields.Integer()
     state = Choice(STATES)
     state_label = StateLabel(STATES)

@@ -99,7 +99,15 @@ def list_batches(query: Query) -> Rows:
 
 def list_proposals(query: Query) -> Rows:
     """Return a page of public proposals."""
-    columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.version)
+    columns = (
+        Proposal.title,
+        Proposal.kind,
+        Proposal.estimate,
+        Proposal.seconds,
+        Proposal.version,
+        Proposal.by_committee,
+        Proposal.prior_review,
+    )
     statement = _select_subjects(Proposal, query, *columns, photo_queries.first(Proposal.id).label("photo"))
     if "batch" in query:  # a pooled proposal belongs to no batch yet
         statement = statement.where(Proposal.number.is_not(None))

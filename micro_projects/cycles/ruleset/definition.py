@@ -34,6 +34,9 @@ _IMPLIED: dict[str, Any] = {
 _OMITTED: dict[str, Any] = {
     "supervisor_panel": False,
     "evaluation_by_roll": False,
+    "committee_proposals": False,
+    "negative_list": "",
+    "prior_review_body": "",
     "open_discussion": False,
     "posting_photo_optional": False,
     "skip_repeated_notice": False,
@@ -155,6 +158,9 @@ class Ruleset:
     evaluation_by_roll: bool = False
     small_repairs: bool = False
     open_discussion: bool = False
+    prior_review_body: str = ""
+    negative_list: str = ""
+    committee_proposals: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

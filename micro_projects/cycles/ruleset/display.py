@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.ruleset.definition import LABELS, SOURCE, Ruleset
 from micro_projects.cycles.ruleset.groups import ENTRIES, GROUPS
-from micro_projects.cycles.ruleset.rule_spec import MONEY, ONE, SEVERAL, SHARE, YES
+from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES
 from micro_projects.cycles.ruleset.validation import OUTSIDE, Fault, in_points, rule_applies
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -160,6 +160,8 @@ def format_value(name: str, value: Any) -> str:
     entry = ENTRIES[name]
     if entry.parts:
         return str(_("；")).join(_format_rule_part(name, part, value[part]) for part in sorted(value))
+    if entry.unit in (TEXT, LINES):
+        return str(_("；").join(value.splitlines()) or _("不设"))
     if entry.unit == SEVERAL:
         return str(_("、")).join(_(entry.words.get(choice, choice)) for choice in value.split())
     if entry.unit == ONE:

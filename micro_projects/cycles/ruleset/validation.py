@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.groups import ENTRIES, voting
-from micro_projects.cycles.ruleset.rule_spec import ONE, SEVERAL, YES, RuleSpec
+from micro_projects.cycles.ruleset.rule_spec import LINES, ONE, SEVERAL, TEXT, YES, RuleSpec
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.tuples import unpacks_until
@@ -37,6 +37,7 @@ class Fault(NamedTuple):
 OUTSIDE = N_("只能填%(low)s到%(high)s：%(why)s")
 """The out-of-range message; its parameters come from the rule's definition."""
 _CHOICE = N_("请从列表里选择。")
+_TOO_LONG = N_("这一条最多写%(most)s个字，请写短一些。")
 _CHANNELS = N_("请从列表里选择投票渠道，每种一次。")
 _OPEN_TO_ALL = N_("网上和纸质至少要有一种：投票点和投票码只是补充。")
 _NO_KEY = N_("只用纸质选票时没有加密的选票，用不着回执码，也用不着三人保管钥匙；请去掉。")
@@ -67,7 +68,10 @@ def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
         len(set(chosen := value.split())) != len(chosen) or set(chosen) - entry.words.keys()
     ):
         yield Fault(entry.name, _CHANNELS)
-    if entry.unit not in (ONE, SEVERAL, YES):
+    if entry.unit in (TEXT, LINES):
+        if len(value) > entry.high:
+            yield Fault(entry.name, _TOO_LONG, {"most": entry.high})
+    elif entry.unit not in (ONE, SEVERAL, YES):
         for part, number in value.items() if entry.parts else [("", value)]:
             if not entry.low <= number <= entry.high:
                 yield Fault(entry.name, OUTSIDE, part=part)

@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.prior_review.rules import REPLACES_OPINION
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -27,6 +28,7 @@ def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
     Raises `Refused` if one already exists or its period of five working days has not begun or is over.
     """
     permit(by, "deliberation.agenda_opinion", cycle.place_id, cycle.path)
+    require(not cycle.pack.prior_review_body, REPLACES_OPINION)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     since = queries.agenda_since(cycle.id)
     require(since is not None, rules.AGENDA_EARLY)

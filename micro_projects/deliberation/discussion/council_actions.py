@@ -24,6 +24,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.proposal import authorship
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.disclosure_actions import text_facts
@@ -183,6 +184,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
                 if clean_line(text) not in on_card.get(proposal.id, ())  # do not repeat the argument card
                 if not any(passage in clean_line(text) for passage in hidden.get(proposal.id, ()))
             ],
+            **authorship.build_author_facts(proposal),
             **_build_card_facts(cards.get(proposal.id)),
         }
         for proposal in rows

@@ -12,6 +12,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
+from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -45,7 +46,7 @@ def select_without_agenda_opinion() -> Select[int, datetime]:
     opinion on the agenda.
 
     Discussion cannot begin before the public notice of proposals (D1), so cycles without one are excluded to avoid
-    reading their audit trail.
+    reading their audit trail. A prior review takes the place of the opinion.
     """
     noted = select(AgendaOpinion.cycle_id)
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
@@ -55,6 +56,6 @@ def select_without_agenda_opinion() -> Select[int, datetime]:
         .join(SubjectRow, SubjectRow.id == AuditEntry.subject_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(AuditEntry.act == "proposal.begin", Cycle.state == "open", Cycle.id.not_in(noted))
-        .where(disclosed)
+        .where(disclosed, ~exists().where(PriorReview.proposal_id == SubjectRow.id))
         .group_by(Cycle.id)
     )

@@ -84,7 +84,7 @@ def _draft_motions(
         msgid = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
         priced = {"price": due.assessed.price} if due.assessed.price is not None else {}
         by_council = due.cycle.pack.for_procedure(proposal.simplified).resolve_by == "council"
-        title = build_message(TITLE, code=proposal.code, title=proposal.title)
+        title = build_message(TITLE, code=proposal.code, title=proposal.labelled_title)
         text = build_message(BY_COUNCIL[msgid] if by_council else msgid, **facts, **priced)
         items.append(
             AgendaDue(

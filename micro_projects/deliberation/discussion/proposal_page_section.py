@@ -13,7 +13,7 @@ from micro_projects.deliberation.discussion.site_visits import queries as site_v
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal import authorship, procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -34,7 +34,7 @@ def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Ma
     if proposal.state in _EARLY and not awaits_summary:
         return _render_comments(proposal, now)
     acts_as_author = actor is not None and (
-        actor.person_id == proposal.author_id or is_worker(actor, proposal.path)
+        authorship.is_author(actor, proposal) or is_worker(actor, proposal.path)
     )
     is_deliberating = rules.may_speak(proposal.state)
     overview, cycle = page_queries.load_overview(proposal, now), proposal_queries.cycle_of(proposal)

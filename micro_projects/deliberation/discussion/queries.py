@@ -14,6 +14,7 @@ from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal import authorship
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 
 
@@ -32,7 +33,7 @@ def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
     the surviving one first. The entry holds the author's answer.
     """
     query = (
-        select(MergePart, Proposal, Person.public_name)
+        select(MergePart, Proposal, authorship.PUBLIC_NAME)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
         .join(Person, Person.id == Proposal.author_id)
         .join(Merge, Merge.id == MergePart.merge_id)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import render_template, url_for
+from flask import redirect, render_template, url_for
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -23,6 +23,8 @@ from micro_projects.web.preview import publish
 @allow("deliberation.read")
 def agenda_opinion(place: str, year: Slug) -> Any:
     """Show the committee's opinion on a cycle's agenda, or its form while the period is open."""
+    if cycle_queries.cycle(place, year).pack.prior_review_body:
+        return redirect(url_for("proposals.show_prior_review", place=place, year=year), 303)
     return _render_agenda_page(place, year, AgendaForm())
 
 

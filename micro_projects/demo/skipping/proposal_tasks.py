@@ -16,12 +16,14 @@ from micro_projects.deliberation.discussion.questions.models import Answer, Ques
 from micro_projects.demo import deliberating, funding, proposing, resolving
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.known_ideas import KNOWN
+from micro_projects.demo.pictures import picture
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
 from micro_projects.extensions import db
 from micro_projects.proposals import expired_drafts, notice_queries
 from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.prior_review import queries as prior_review_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import hookspecs as voting_hookspecs
@@ -84,6 +86,20 @@ def plan_screening(community: Community) -> Iterator[Task]:
         elif pack.is_small(proposal.estimate):
             fields["price"] = str(idea.price)
         yield Task(proposal.code, partial(proposing.screen, community.stage, proposal.code, **fields))
+
+
+def plan_prior_reviews(community: Community) -> Iterator[Task]:
+    """Forward the proposals of each batch that waits for its prior review."""
+    for batch in prior_review_queries.list_waiting_batches(community.now):
+        if batch.place_id == community.place_id:
+            yield Task(batch.code, partial(_record_prior_review, community.stage, batch.code))
+
+
+def _record_prior_review(stage: Stage, code: str) -> None:
+    """Submit a batch's review table as it is offered."""
+    scan = {"document": ("record.jpg", picture(code, 0), "image/jpeg")}
+    today = stage.clock.at.astimezone(ZONE).date().isoformat()
+    stage.by("committee").submit(f"/bulk/{code}/review", "/review", scan, held_on=today)
 
 
 def _assess(proposal: Proposal) -> Idea:

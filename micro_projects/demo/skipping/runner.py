@@ -52,6 +52,7 @@ PROGRESS: Sequence[Planner] = (
     council_tasks.plan_sessions,
     proposal_tasks.plan_batches,
     proposal_tasks.plan_screening,
+    proposal_tasks.plan_prior_reviews,
     proposal_tasks.plan_opinions,
     council_tasks.plan_summaries,
     council_tasks.plan_convening,

@@ -172,7 +172,9 @@ FIRST = (
     "code",
     "proposal",
     "outcome",
+    "prior_review",
     "ground",
+    "ground_text",
     "reason",
     "kind",
     "estimate",
@@ -333,9 +335,12 @@ def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     """
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate") or None
-    reason = _("：").join(format_fact(name, row[name]).text for name in ("ground", "reason") if row.get(name))
+    reason = _("：").join(
+        format_fact(name, row[name]).text for name in ("ground", "ground_text", "reason") if row.get(name)
+    )
+    title = str(row.get("title") or text.get("title") or row.get("proposal") or "—")
     return [
-        FormattedFact(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
+        FormattedFact(_("%(title)s（居委会提案）", title=title) if row.get("by_committee") else title),
         _format_cell("proposal", row.get("proposal")),
         _format_cell("outcome", row.get("outcome")),
         FormattedFact(reason) if reason else None,

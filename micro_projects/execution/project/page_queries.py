@@ -39,6 +39,7 @@ from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tuples import unpacks_until
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import get_place_name
 
 
@@ -78,6 +79,8 @@ class ProjectPage:
     """Whether the viewer has a conflict of interest in the project."""
     saved_elsewhere: Money = ZERO
     """What an imported contract saved on its budget. That money never entered this ledger."""
+    by_committee: bool = False
+    """Whether the residents' committee proposed it in its own name."""
 
     @property
     def slug(self) -> str:
@@ -183,7 +186,11 @@ def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> 
         name: _to_money(getattr(row, name))
         for name in ("contributed", "owed", "supplements", "saved_elsewhere")
     }
-    records |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
+    records |= {
+        "result": row.result,
+        "stands_aside": bool(row.stands_aside),
+        "by_committee": bool(row.by_committee),
+    }
     return ProjectPage(**records, **sums, balances=balances, frozen=bool(row.frozen))
 
 
@@ -220,6 +227,10 @@ def _select_project_page(
             frozen(Project.id, SubjectRow.cycle_id).label("frozen"),
             result,
             (has_interest(reader_id) if for_reader else false()).label("stands_aside"),
+            select(Proposal.by_committee)
+            .where(Proposal.id == Project.proposal_id)
+            .correlate(Project)
+            .label("by_committee"),
         )
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)

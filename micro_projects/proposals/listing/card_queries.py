@@ -14,7 +14,15 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal
 
-_CARD_COLUMNS = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
+_CARD_COLUMNS = (
+    Proposal.title,
+    Proposal.kind,
+    Proposal.estimate,
+    Proposal.seconds,
+    Proposal.state,
+    Proposal.by_committee,
+    Proposal.prior_review,
+)
 _SORT_KEYS: dict[str, Any] = {
     "newest": -ProposalNumber.number,
     "support": -Proposal.seconds,

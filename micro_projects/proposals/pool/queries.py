@@ -121,7 +121,9 @@ def list_pooled(place_id: int, after: int, limit: int) -> Sequence[Proposal]:
 
 def count_pooled(place_id: int, author_id: int) -> int:
     """Count an author's waiting proposals."""
-    query = _select_proposals(place_id).where(Proposal.state == "pooled", Proposal.author_id == author_id)
+    query = _select_proposals(place_id).where(
+        Proposal.state == "pooled", Proposal.author_id == author_id, ~Proposal.by_committee
+    )
     return db.session.scalar(query.with_only_columns(func.count(Proposal.id))) or 0
 
 

@@ -28,7 +28,7 @@ from micro_projects.proposals.locations.actions import carry_point
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.pool import queries as pool_queries
 from micro_projects.proposals.pool import rules as pool_rules
-from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
+from micro_projects.proposals.proposal import authorship, notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
 from micro_projects.proposals.proposal.rules import Text
@@ -54,15 +54,17 @@ def draft(
     entry: RollEntry | None = None,
     organisation: str = "",
     survey_answers: int | None = None,
+    by_committee: bool = False,
 ) -> Proposal:
-    """Create and return a draft proposal for the actor, or for the resident of `entry` when a worker enters it
-    (P1).
-    """
+    """Create and return a draft for the actor, the residents' committee, or the assisted resident of `entry` (P1)."""
     permit(by, "proposal.draft", cycle.place_id, cycle.path)
     require_opened(cycle)
-    author = _resolve_author_id(by, cycle, entry)
+    if by_committee:
+        require(entry is None and authorship.may_propose_as_committee(by, cycle), rules.NOT_FOR_COMMITTEE)
+    author = by.id if by_committee else _resolve_author_id(by, cycle, entry)
     require(queries.drafts_of(author, cycle.id) < rules.DRAFTS, rules.TOO_MANY_DRAFTS, most=rules.DRAFTS)
     proposal = new_row(by, cycle, author, words, now)
+    proposal.by_committee = by_committee
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
     db.session.flush()
@@ -119,7 +121,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     if batch is not None:
         _require_window(batch, now)
     cycle = batch or cycle_queries.find_in_force(cycle.place_id) or cycle
-    require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
+    require(queries.has_standing(proposal), rules.NOT_LISTED)
     row = queries.draft(proposal.id)
     text = queries.text_of(row)
     require(rules.is_submittable(text, KINDS), rules.FIELDS_MISSING)
@@ -146,10 +148,20 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         code=proposal.code,
         draft=draft_code,
     )
-    if batch is not None:
+    if batch is not None and not authorship.needs_seconders(proposal, cycle):
+        skip_seconding(by, proposal, now)
+    elif batch is not None:
         _notify_submitted(proposal, cycle, now)
     else:
         notifications.send([proposal.author_id], notifications.POOLED, proposal, now, code=proposal.code)
+
+
+def skip_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
+    """Send the committee's proposal straight to screening as it enters a batch. The caller checks permission."""
+    transition_proposal(proposal, "skip_seconding", by=by, at=now)
+    notifications.send(
+        [proposal.author_id], notifications.WITHOUT_SECONDERS, proposal, now, code=proposal.code
+    )
 
 
 def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | None = None) -> None:
@@ -225,7 +237,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 _NOT_CARRIED = (
     "state state_since entered_by number pool_number version title kind estimate seconds simplified "
-    "submitted_at similar_shown_at merged_into_id carried_from_id"
+    "submitted_at similar_shown_at merged_into_id carried_from_id prior_review"
 ).split()
 """The columns that record a proposal's progress in one cycle, or that follow from its text."""
 
@@ -241,7 +253,7 @@ def carry(
     require(queries.carried_to(old.id) is None, rules.ALREADY_CARRIED)
     require_no_vote(old)
     _require_window(cycle, now)
-    require(queries.entry_of(old.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
+    require(queries.has_standing(old), rules.NOT_LISTED)
     text = queries.text_of(queries.version(old.id, old.version))
     cap = cycle.pack.cap(text.kind)
     require(text.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=text.estimate, cap=cap)
@@ -261,6 +273,9 @@ def carry(
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry, at=now) for entry in entries)
     proposal.seconds = len(entries)
     db.session.flush()
+    if not authorship.needs_seconders(proposal, cycle):
+        skip_seconding(by, proposal, now)
+        return proposal
     if proposal.seconds >= cycle.pack.seconders:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
     _notify_submitted(proposal, cycle, now)
@@ -358,7 +373,7 @@ def _assign_cycle_number(proposal: Proposal, cycle: Cycle, now: datetime) -> Non
     number = queries.next_number(cycle.id)
     limit = cycle.pack.proposals_per_resident
     submitted_count = queries.submitted_by(proposal.author_id, cycle.id)
-    require(submitted_count < limit, rules.LIMIT_REACHED, most=limit)
+    require(proposal.by_committee or submitted_count < limit, rules.LIMIT_REACHED, most=limit)
     give_number(proposal, cycle, number, now)
 
 
@@ -366,7 +381,7 @@ def _assign_pool_number(proposal: Proposal, cycle: Cycle) -> None:
     """Give the proposal the pool's next number. Raises `Refused` if the author has too many waiting."""
     limit = cycle.pack.proposals_per_resident
     require(
-        pool_queries.count_pooled(cycle.place_id, proposal.author_id) < limit,
+        proposal.by_committee or pool_queries.count_pooled(cycle.place_id, proposal.author_id) < limit,
         pool_rules.LIMIT_REACHED,
         most=limit,
     )

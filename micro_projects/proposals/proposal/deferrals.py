@@ -102,7 +102,7 @@ def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     notified = []
     for proposal in queries.of_cycle(previous_cycle.id, ("deferred", "lapsed")) if previous_cycle else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
-        if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
+        if waits and queries.has_standing(proposal):
             notifications.send(
                 [proposal.author_id],
                 notifications.TO_CARRY,

@@ -28,7 +28,17 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions.reminders import ask_for_consent
-from micro_projects.proposals.proposal import notifications, page_queries, queries, rules, urgent_actions
+from micro_projects.proposals.prior_review import queries as prior_review_queries
+from micro_projects.proposals.prior_review.rules import RESULTS
+from micro_projects.proposals.proposal import (
+    authorship,
+    notifications,
+    page_queries,
+    queries,
+    rules,
+    urgent_actions,
+)
+from micro_projects.proposals.proposal.grounds import list_local_grounds
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
     Proposal,
@@ -70,6 +80,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
     require(not queries.of_cycle(cycle.id, ("submitted", "seconded")), WRONG_STATE)
     received = queries.received(cycle.id)
+    require(not any(map(prior_review_queries.is_pending, received)), WRONG_STATE)
     passed = [proposal for proposal in received if proposal.state == "screened_in"]
     versions = queries.versions([proposal.id for proposal in received])
     screenings = page_queries.screenings([proposal.id for proposal in received])
@@ -126,7 +137,20 @@ def _build_proposal_facts(
         "version": version.number,
         "text": text_facts(version, redacted),
         "text_hash": version.text_hash.hex(),
-    }
+    } | _build_local_facts(proposal, screening)
+
+
+def _build_local_facts(proposal: Proposal, screening: Screening | None) -> dict[str, Any]:
+    """Return what local rules add to a proposal's facts, or replace in them."""
+    facts: dict[str, Any] = {**authorship.build_author_facts(proposal)}
+    if proposal.prior_review in RESULTS:
+        facts["prior_review"] = proposal.prior_review
+    if screening and screening.ground:
+        if item := list_local_grounds(queries.cycle_of(proposal).pack).get(screening.ground):
+            facts |= {"ground": "local", "ground_text": item}
+    elif proposal.prior_review == "returned":
+        facts |= {"ground": "prior_review", "reason": None}  # published once, so one redaction is enough
+    return facts
 
 
 def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict[str, Any]:

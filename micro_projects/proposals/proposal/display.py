@@ -23,7 +23,14 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.locations import rules as location_rules
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.pool.display import describe_next_batch
-from micro_projects.proposals.proposal import outage_extensions, page_queries, procedure, queries, rules
+from micro_projects.proposals.proposal import (
+    authorship,
+    outage_extensions,
+    page_queries,
+    procedure,
+    queries,
+    rules,
+)
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.proposals.proposal.status_labels import (
@@ -34,6 +41,7 @@ from micro_projects.proposals.proposal.status_labels import (
     APPROVAL_DUE,
     APPROVAL_LATE,
     ASK_WITH_OFFICE,
+    AWAITS_REVIEW,
     BY_COUNCIL,
     BY_OFFICE,
     CARRIED_ON,
@@ -50,6 +58,8 @@ from micro_projects.proposals.proposal.status_labels import (
     STEPS,
     UNSENT,
     VOTE_OVER,
+    WHEN_RETURNED,
+    WITHOUT_SECONDERS,
 )
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
@@ -106,6 +116,8 @@ def get_state_label(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
     """Return the untranslated label of the proposal's state, adjusted by its timeline `build_timeline`."""
     if any(row.get("act") == "proposal.stop" for row in life):
         return STEPS["proposal.stop"]
+    if (proposal.state, proposal.prior_review) == ("screened_out", "returned"):
+        return STEPS["proposal.send_back"]
     return _reword_for_decider(STATES[proposal.state], life)
 
 
@@ -161,15 +173,15 @@ def list_available_actions(
     seconding = proposal.state in rules.OPEN_TO_SUPPORT and in_time and not sheet.carried_to
     is_on_roll = actor.roll_entry(proposal.place_id) is not None
     worker = has_permission("proposal.prepare_screening")
-    is_own = actor.person_id == proposal.author_id
-    author = (is_own and is_on_roll) or worker
+    is_own = authorship.is_author(actor, proposal)
+    author = (is_own and (is_on_roll or proposal.by_committee)) or worker
     decider = {"selected": "proposal.decide", "reconsidering": "proposal.decide_finally"}
     late = until is not None and until <= now
     decides_first = actor.holds(frozenset({"officer"}), proposal.path) or proposal.state == "reconsidering"
     can_decide = (decides_first or late) and not sheet.stands_aside
     appealing = proposal.state == "screened_out" and sheet.appeal is None
     return AvailableActions(
-        second=seconding and is_on_roll and not is_own and not sheet.seconded,
+        second=seconding and is_on_roll and actor.person_id != proposal.author_id and not sheet.seconded,
         second_for=seconding and worker,
         own=is_own and author,
         edit=proposal.state == "draft" and author,
@@ -214,7 +226,7 @@ def _may_carry(details: ProposalPage, now: datetime) -> bool:
         return False
     window = cycle_queries.phases(following.id)["proposing"]
     in_time = window_open(window.starts_at, window.ends_at, now)
-    return in_time and queries.entry_of(proposal.author_id, proposal.place_id) is not None
+    return in_time and queries.has_standing(proposal)
 
 
 def unsent(sheet: ProposalPage, now: datetime) -> bool:
@@ -282,6 +294,7 @@ def first_sentence(
         "needed": sheet.cycle.pack.seconders,
         "until": until,
         "ends": sheet.window_ends,
+        "body": sheet.cycle.pack.prior_review_body,
     }
     overrides = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
     discussed = sheet.proposal.state != "deferred" and procedure.awaits_summary(sheet.proposal, sheet.cycle)
@@ -307,5 +320,16 @@ def first_sentence(
         text = NOT_CARRIED if sheet.carry_until and sheet.carry_until <= now else VOTE_OVER
     elif sheet.proposal.state == "screened_out" and sheet.appeal and text == default_text:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
+    text = _reword_for_local_rules(text, sheet)
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
     return translate_sentence(Sentence(text, needed))
+
+
+def _reword_for_local_rules(text: str, details: ProposalPage) -> str:
+    """Return a status sentence adjusted for prior review and for the committee's proposals."""
+    proposal = details.proposal
+    if (proposal.state, proposal.prior_review) == ("screened_in", "pending"):
+        return AWAITS_REVIEW
+    if proposal.prior_review == "returned":
+        return WHEN_RETURNED.get(text, text)
+    return text if authorship.needs_seconders(proposal, details.cycle) else WITHOUT_SECONDERS.get(text, text)

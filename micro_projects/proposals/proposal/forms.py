@@ -21,12 +21,12 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.community.files.forms import UploadField
-from micro_projects.cycles.ruleset.definition import KINDS
+from micro_projects.cycles.ruleset.definition import KINDS, Ruleset
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.spoken_money import parse_estimate
 from micro_projects.proposals.proposal import rules
-from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
+from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST, list_grounds
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, NEEDED, OPEN_TO_STAFF, Text
 from micro_projects.web import sole_community
 from micro_projects.web.errors import format_refusal
@@ -46,6 +46,12 @@ from micro_projects.web.forms import (
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
     """Return ``yes`` and ``no`` form choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
+
+
+def offer_grounds(form: Any, pack: Ruleset) -> None:
+    """Make a screening form offer the negative list of these rules."""
+    grounds = (SelectChoice(code, label) for code, label in list_grounds(pack).items())
+    form.ground.choices = [form.ground.choices[0], *grounds]
 
 
 class EstimateField(MoneyField):

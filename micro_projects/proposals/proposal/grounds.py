@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from flask_babel import gettext as _
+
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.refusal import N_
 
 NEGATIVE_LIST = {
@@ -23,3 +26,19 @@ LEGAL_GROUNDS = {
     "procedure": N_("决议程序违反本办法，须依法纠正"),
 }
 """Labels by code of the only grounds on which a selected proposal may be refused (P14)."""
+
+ALWAYS_APPLY = ("illegal", "form")
+"""The grounds that a community's own list cannot remove."""
+LOCAL_GROUNDS = {"local": N_("本社区的负面清单"), "prior_review": N_("前置审议退回，理由见审议记录")}
+"""Labels of the grounds that notices give under local rules."""
+
+
+def list_local_grounds(pack: Ruleset) -> dict[str, str]:
+    """Return the items of a community's own negative list by code. They are user text, never message ids."""
+    return {f"local_{number}": line for number, line in enumerate(pack.negative_list.splitlines(), 1)}
+
+
+def list_grounds(pack: Ruleset) -> dict[str, str]:
+    """Return the grounds for screening out under these rules, by code and ready for display."""
+    local = list_local_grounds(pack)
+    return local | {code: _(NEGATIVE_LIST[code]) for code in (ALWAYS_APPLY if local else NEGATIVE_LIST)}

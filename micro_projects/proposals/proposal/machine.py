@@ -13,21 +13,24 @@ _BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "defer
 MACHINE = Machine(
     "proposal",
     (
-        step("draft", "submit", "submitted", "resident worker", "P2"),
-        step("draft", "withdraw", "withdrawn", "resident worker", "P2"),
+        step("draft", "submit", "submitted", "resident worker committee", "P2"),
+        step("draft", "withdraw", "withdrawn", "resident worker committee", "P2"),
         step("draft", "lapse", "lapsed", CLOCK, "P2"),
-        step("draft", "pool", "pooled", "resident worker", "P2"),
+        step("draft", "pool", "pooled", "resident worker committee", "P2"),
         step("pooled", "admit", "submitted", CLOCK, "P2"),
-        step("pooled", "withdraw", "withdrawn", "resident worker", "P2"),
+        step("pooled", "withdraw", "withdrawn", "resident worker committee", "P2"),
         step("pooled", "lapse", "lapsed", CLOCK, "P2"),
         # By the scheduler: if it collected enough seconds in the pool.
         step("submitted", "second", "seconded", f"resident worker {CLOCK}", "P3"),
+        step("submitted", "skip_seconding", "seconded", f"committee worker {CLOCK}", "P3"),
         step("submitted", "fail_seconding", "not_seconded", CLOCK, "P3"),
         step("seconded", "screen_in", "screened_in", "officer district", "P4"),
         step("seconded", "screen_out", "screened_out", "officer district", "P4"),
+        # Returned at prior review. It is appealed like a screening decision.
+        step("screened_in", "send_back", "screened_out", "committee worker officer district", "P4"),
         step("screened_out", "readmit", "screened_in", "moderator", "P4"),
         step("screened_in", "begin", "deliberating", CLOCK, "P6"),
-        step("deliberating", "merge", "merged", "resident", "P7"),
+        step("deliberating", "merge", "merged", "resident committee", "P7"),
         # By a member: when summarising an open discussion in the moderator's place.
         step("deliberating", "advance", "advanced", "moderator council_member", "P8"),
         step("deliberating", "not_advance", "not_advanced", "moderator", "P8"),
@@ -61,7 +64,10 @@ MACHINE = Machine(
         # A new version demanded by an upheld objection was not written in time.
         step("screened_in", "expire", "lapsed", CLOCK, "D1"),
         step("deliberating", "expire", "lapsed", CLOCK, "D2"),
-        *(step(source, "withdraw", "withdrawn", "resident worker", "P14") for source in _BEFORE_BALLOT),
+        *(
+            step(source, "withdraw", "withdrawn", "resident worker committee", "P14")
+            for source in _BEFORE_BALLOT
+        ),
         *(step(source, "lapse", "lapsed", CLOCK, "C3") for source in _BEFORE_BALLOT),
     ),
     finals=(

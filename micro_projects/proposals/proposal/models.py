@@ -30,6 +30,7 @@ class Proposal(IsSubject, HasState, Base):
         index_not_null("ix_proposal_merged_into_id", "merged_into_id"),
         index_not_null("ix_proposal_entered_by", "entered_by"),
         index_not_null("ix_proposal_pool_number", "pool_number"),
+        index_where("ix_proposal_review_pending", "prior_review = 'pending'", "state", "prior_review"),
     )
     KIND = "proposal"
 
@@ -63,11 +64,20 @@ class Proposal(IsSubject, HasState, Base):
     """The past project it was copied from, or the service request it was made from."""
     pool_number: Mapped[int | None]
     """Its number in the community's project pool, if it ever waited there. `number` is None while it waits."""
+    by_committee: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether the residents' committee made it in its own name. `author_id` is then the member who wrote it."""
+    prior_review: Mapped[str] = mapped_column(default="", server_default="")
+    """``pending``, ``forwarded`` or ``returned``; empty before screening, and where the rules ask for none."""
 
     @hybrid_property
     def is_public(self) -> bool:
         """Whether it was ever submitted, to a batch or to the project pool."""
         return self.version > 0
+
+    @property
+    def labelled_title(self) -> str:
+        """The title for ballots and motions, which name no author and so must mark the committee's proposals."""
+        return f"{self.title}（居委会提案）" if self.by_committee else self.title  # zh only
 
 
 class HasText:

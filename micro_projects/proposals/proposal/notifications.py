@@ -18,6 +18,13 @@ SECONDED = N_("提案《%(title)s》附议人数已够，接下来由街道初�
 NOT_SECONDED = N_("提案《%(title)s》附议人数不足，这一批没有进入初审。下一批欢迎再提。")
 SCREENED_IN = N_("提案《%(title)s》通过初审，将在提议公开里公示。")
 SCREENED_OUT = N_("提案《%(title)s》没有通过初审，理由写在提案页；可以向议事会申诉一次。")
+WITHOUT_SECONDERS = N_("居委会提案《%(title)s》已收到，编号%(code)s。不用附议，接下来初审。")
+AWAITS_REVIEW = N_("提案《%(title)s》通过初审，征集结束后和同批提案一起交前置审议。")
+FORWARDED = N_("提案《%(title)s》经%(body)s审议，同意提交，将在提议公开里公示。")
+RETURNED = N_("提案《%(title)s》被%(body)s退回，理由写在提案页；提议公开期满前可以向议事会申诉一次。")
+TELL_OF_RETURN = N_(
+    "提案《%(title)s》在前置审议中被退回，提案人收不到消息。请告诉本人：提议公开期满以前可以申诉一次，窗口可以代办。"
+)
 READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，并补充公示。")
 NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，初审结果维持。")
 BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
@@ -89,7 +96,9 @@ TELL_TO_AMEND = N_(
 TELL_TO_CARRY = N_(
     "顺延的提案《%(title)s》可以连同附议带到%(year)d年第%(batch)d批，提案人收不到消息。请在%(until)s前问本人带不带，窗口可以代办。"
 )
-_AT_ONCE = frozenset({SCREENED_OUT, AMEND, AMEND_FOR_VOTE, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
+_AT_ONCE = frozenset(
+    {SCREENED_OUT, RETURNED, AMEND, AMEND_FOR_VOTE, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE}
+)
 """Messages sent immediately because a deadline is running, although they mention none."""
 
 

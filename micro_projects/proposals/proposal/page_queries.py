@@ -45,7 +45,7 @@ from micro_projects.proposals.due_queries import (
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.proposal import deferral_queries, outage_extensions, rules
+from micro_projects.proposals.proposal import authorship, deferral_queries, outage_extensions, rules
 from micro_projects.proposals.proposal.author_queries import (
     select_housemates,
     select_written,
@@ -284,7 +284,7 @@ def _select_proposal_page(
         select(
             Proposal,
             ProposalVersion,
-            Person.public_name,
+            authorship.PUBLIC_NAME,
             Cycle,
             Place,
             Screening,

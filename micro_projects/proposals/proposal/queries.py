@@ -150,10 +150,12 @@ def drafts_of(author_id: int, cycle_id: int) -> int:
 
 
 def submitted_by(author_id: int, cycle_id: int) -> int:
-    """Count the proposals an author submitted in a cycle, excluding withdrawn ones."""
+    """Count the proposals an author submitted in a cycle, excluding withdrawn ones and the committee's."""
     query = select(func.count()).select_from(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.author_id == author_id)
-    query = query.where(Proposal.submitted_at.is_not(None), Proposal.state != "withdrawn")
+    query = query.where(
+        Proposal.submitted_at.is_not(None), Proposal.state != "withdrawn", ~Proposal.by_committee
+    )
     return db.session.scalar(query) or 0
 
 
@@ -233,6 +235,11 @@ def entry_of(person_id: int, place_id: int) -> RollEntry | None:
         RollEntry.person_id == person_id, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
     return db.session.scalar(query)
+
+
+def has_standing(proposal: Proposal) -> bool:
+    """Return whether a proposal's author may still propose: the committee, or a resident on the roll."""
+    return proposal.by_committee or entry_of(proposal.author_id, proposal.place_id) is not None
 
 
 def screening(proposal_id: int) -> Screening | None:

@@ -41,6 +41,12 @@ IS_GONE = Refusal(
 NOT_LISTED = Refusal(
     "not_listed", N_("这位居民不在本社区的名册上。"), N_("请核对名册，或先办理登记入册。"), 422
 )
+NOT_FOR_COMMITTEE = Refusal(
+    "not_for_committee",
+    N_("这件提案不能用居委会的名义提出。"),
+    N_("须实施细则允许，由居委会成员本人填写；代居民填写的，请去掉这个勾选。"),
+    422,
+)
 PROPOSING_OVER = Refusal(
     "proposing_over",
     N_("这一年的提案征集已经结束（%(ends)s截止）。"),

@@ -18,6 +18,9 @@ STEPS = {
     "proposal.fail_seconding": N_("附议人数不足，未进入初审"),
     "proposal.screen_in": N_("初审通过"),
     "proposal.screen_out": N_("初审未通过"),
+    "proposal.skip_seconding": N_("居委会提案，不用附议"),
+    "proposal.prior_review": N_("前置审议"),
+    "proposal.send_back": N_("前置审议退回"),
     "proposal.appeal": N_("提案人向议事会申诉"),
     "proposal.not_readmit": N_("申诉未成立"),
     "proposal.readmit": N_("申诉成立，恢复为通过初审"),
@@ -223,3 +226,20 @@ NOT_CARRIED = N_("顺延：这一批的表决已经结束，带到下一批的�
 CARRIED_ON = N_("顺延以后由提案人带走，这一批不再议。")
 APPEALED = N_("初审没有通过；提案人已经申诉，等居民议事会决定。")
 APPEAL_LOST = N_("初审没有通过；提案人申诉过，居民议事会维持了结果。")
+
+AWAITS_REVIEW = N_("初审通过，等%(body)s审议；同意提交的，列入提议公开。")
+WHEN_RETURNED = {
+    ANSWERS_NOW["screened_out"]: N_("%(body)s审议后退回，理由见下。"),
+    APPEALED: N_("%(body)s审议后退回；提案人已经申诉，等居民议事会决定。"),
+    **dict.fromkeys(
+        (APPEAL_LOST, AFTER["screened_out", f"proposal.not_readmit{OFFICE}"]),
+        N_("%(body)s审议后退回；申诉没有成立。"),
+    ),
+}
+"""Replacement status sentences for a proposal that was returned at prior review."""
+WITHOUT_SECONDERS = {
+    ANSWERS_NOW["pooled"]: N_("居委会提案，在项目库里等下一批。%(next_batch)s"),
+    ANSWERS_NOW["seconded"]: N_("居委会提案，不用附议；等待初审，%(until)s前办结。"),
+    SCREENING_LATE: N_("居委会提案，等待初审。应在%(until)s前办结，已经逾期。"),
+}
+"""Replacement status sentences for a proposal of the residents' committee."""

@@ -8,7 +8,7 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import IntegerField, SelectField, SelectMultipleField
+from wtforms import BooleanField, IntegerField, SelectField, SelectMultipleField
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 from wtforms.widgets import HiddenInput
@@ -33,6 +33,7 @@ from micro_projects.web.forms import ValidationError
 class ProposalForm(DraftForm):
     """Everything about a proposal on one page. `x` and `y` are a point in the map drawing."""
 
+    by_committee = BooleanField(_l("以居委会的名义提出"), description=_l("公开标明“居委会提案”，不用附议。"))
     photos = PhotosField(_l("照片"), limit=photo_rules.MOST)
     grid = SelectField(_l("在哪个网格"), choices=[], default="")
     x = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())

@@ -14,7 +14,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions.queries import interested
-from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal import authorship, rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
@@ -44,6 +44,8 @@ TOLD_BY = {
     "screen_in": "notice.D1",
     "screen_out": "notice.D1",
     "readmit": "notice.D1",
+    "skip_seconding": "notice.D1",
+    "send_back": "prior_review.recorded",
     "advance": "notice.D2",
     "not_advance": "session.minutes",
     "refer": "session.minutes",
@@ -176,7 +178,7 @@ def require_author(by: Actor, proposal: Proposal) -> int | None:
 
     Return the author's id for a worker, else None.
     """
-    if by.person_id == proposal.author_id:
+    if authorship.is_author(by, proposal):
         return None
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     return proposal.author_id

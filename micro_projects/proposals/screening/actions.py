@@ -16,7 +16,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import disclosure_actions, notifications, queries, rules
 from micro_projects.proposals.proposal.actions import require_within_cap
-from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
+from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.transitions import (
     require_author,
@@ -41,7 +41,7 @@ def prepare_screening(
     """Save a worker's screening notes and the ground from the negative list that may apply."""
     permit(by, "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
-    require(not ground or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
+    require(not ground or ground in list_grounds(queries.cycle_of(proposal).pack), rules.GROUND_NEEDED)
     fill_open_fields(by, proposal, now, kind=kind, estimate=estimate)
     if not ground:
         require_within_cap(queries.cycle_of(proposal), proposal)
@@ -71,7 +71,7 @@ def screen(
     cycle = queries.cycle_of(proposal)
     require_turn(by, proposal, queries.screening_until(proposal, cycle), now)
     require_no_interest(by, proposal)
-    require(passed or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
+    require(passed or ground in list_grounds(cycle.pack), rules.GROUND_NEEDED)
     require(reason.strip(), rules.REASON_NEEDED)
     fill_open_fields(by, proposal, now, kind=kind, estimate=estimate)
     require_filled(proposal)
@@ -79,11 +79,13 @@ def screen(
         require_within_cap(cycle, proposal)
     row = queries.screening(proposal.id) or _create_screening(proposal)
     proposal.simplified = cycle.pack.is_small(proposal.estimate)
+    proposal.prior_review = "pending" if cycle.pack.prior_review_body else ""
     row.decided_by, row.decided_at, row.passed = by.id, now, passed
     row.ground, row.reason = (None if passed else ground), reason
     db.session.flush()
     transition_proposal(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
-    template = notifications.SCREENED_IN if passed else notifications.SCREENED_OUT
+    passed_template = notifications.AWAITS_REVIEW if proposal.prior_review else notifications.SCREENED_IN
+    template = passed_template if passed else notifications.SCREENED_OUT
     notifications.send([proposal.author_id], template, proposal, now)
     if not passed:
         notifications.pass_on([proposal], notifications.TELL_OF_APPEAL, now)
@@ -98,7 +100,7 @@ def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
 
 
 def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
-    """File the author's single appeal against screening, allowed until the D1 notice ends (P4)."""
+    """File the author's single appeal against screening or prior review, allowed until the D1 notice ends (P4)."""
     permit(by, "proposal.appeal", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state == "screened_out", WRONG_STATE)

@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import display, page_queries, queries, rules
-from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm
+from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm, offer_grounds
 from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.proposals.screening import actions, decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -42,6 +42,7 @@ def screening(code: str) -> Any:
 def prepare(code: str) -> Any:
     """Save a worker's screening notes."""
     form, proposal = PrepareForm(), queries.by_code(code)
+    offer_grounds(form, queries.cycle_of(proposal).pack)
 
     def save_notes(at: datetime) -> None:
         """Save the screening notes unless the text changed since the page was loaded."""
@@ -65,6 +66,7 @@ def prepare(code: str) -> Any:
 def screen(code: str) -> Any:
     """Submit the officer's screening decision (P4)."""
     form, proposal = ReviewForm(), queries.by_code(code)
+    offer_grounds(form, queries.cycle_of(proposal).pack)
 
     def save_screening(at: datetime) -> None:
         """Record the screening decision unless the text changed since the page was loaded."""
@@ -98,6 +100,8 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
     prepares = may(get_actor(), "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(prepares or not is_recused, rules.OWN_INTEREST)
     record_version(proposal.version)
+    for form in (notes_form, decision_form):
+        offer_grounds(form, details.cycle.pack)
     return render_template(
         "proposals/screening.html",
         sheet=details,

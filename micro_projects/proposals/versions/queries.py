@@ -8,7 +8,8 @@ from sqlalchemy import func, select
 
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
-from micro_projects.proposals.proposal.models import ProposalVersion, Second
+from micro_projects.proposals.proposal import authorship
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Second
 
 
 class VersionRow(NamedTuple):
@@ -21,7 +22,8 @@ class VersionRow(NamedTuple):
 def list_versions(proposal_id: int) -> list[VersionRow]:
     """Return a proposal's versions with their authors' names, oldest first."""
     query = (
-        select(ProposalVersion, Person.public_name)
+        select(ProposalVersion, authorship.PUBLIC_NAME)
+        .join_from(ProposalVersion, Proposal, Proposal.id == ProposalVersion.proposal_id)
         .join(Person, Person.id == ProposalVersion.made_by)
         .where(ProposalVersion.proposal_id == proposal_id)
     )

@@ -98,11 +98,14 @@ def _check_project(
 
 
 def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
-    """Build the query for the year's projects with their screening."""
+    """Build the query for the year's projects with their screening, which a late prior review also makes late."""
     late = _select_overdue("proposal", Proposal.id).where(LogEntry.issued_at <= Screening.decided_at)
+    late_review = _select_overdue("cycle", SubjectRow.cycle_id).where(LogEntry.kind == "prior_review.overdue")
     return (
         select(SubjectRow.code, SubjectRow.place_id, Project.title, Project.proposal_id, Project.born_at)
-        .add_columns(Proposal.state, Screening.decided_at, late.exists().label("late"))
+        .add_columns(
+            Proposal.state, Screening.decided_at, (late.exists() | late_review.exists()).label("late")
+        )
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)

@@ -20,6 +20,7 @@ from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions.models import WrittenPromise
+from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Decision, ProposalVersion
 from micro_projects.reports.dossier import rules
 from micro_projects.voting.rounds.models import RoundProject
@@ -105,6 +106,7 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
         and_(kind == "session", subject.in_(_select_sessions(project)), LogEntry.kind == "session.minutes"),
         and_(kind == "cycle", subject == project.cycle_id, objections.exists()),
         and_(kind == "cycle", subject == project.cycle_id, LogEntry.kind == "deliberation.session_required"),
+        and_(kind == "cycle", subject == project.cycle_id, LogEntry.kind.startswith("prior_review.")),
         *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
     )
     entries = db.session.scalars(select(LogEntry).where(condition))
@@ -145,6 +147,7 @@ def _match_files(project: Project) -> ColumnElement[bool]:
         File.id.in_(
             select(PostingReport.file_id).where(PostingReport.notice_id.in_(_select_notices(project)))
         ),
+        File.id.in_(select(PriorReview.file_id).where(PriorReview.proposal_id.in_(ids))),
         File.id.in_(select(Decision.file_id).where(Decision.proposal_id.in_(ids))),
         File.id.in_(select(WrittenPromise.file_id).where(WrittenPromise.proposal_id.in_(ids))),
     )

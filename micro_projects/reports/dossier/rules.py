@@ -25,7 +25,9 @@ class Chapter(NamedTuple):
 
 
 CHAPTERS = {
-    "proposal": Chapter(N_("提案"), "approved", also=("proposal.opinion", "proposal.condition", "risk.")),
+    "proposal": Chapter(
+        N_("提案"), "approved", also=("proposal.opinion", "proposal.condition", "risk.", "prior_review.")
+    ),
     "minutes": Chapter(N_("会议纪要"), "approved", ("session.minutes",)),
     "D1": Chapter(N_("提议公开"), "approved", ("notice.D1",)),
     "D2": Chapter(N_("商议公开"), "approved", ("notice.D2",), ("deliberation.session_required",)),

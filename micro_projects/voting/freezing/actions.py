@@ -346,7 +346,7 @@ def _build_ballot_row(
         round_id=round_id,
         proposal_id=proposal.id,
         code=proposal.code,
-        title=version.title,
+        title=proposal.labelled_title,
         text_hash=version.text_hash,
         cost=freezing_queries.cost_of(version, opinion),
         place=position,

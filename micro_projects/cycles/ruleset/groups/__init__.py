@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from micro_projects.cycles.ruleset.groups.contracts import CONTRACTS
 from micro_projects.cycles.ruleset.groups.council import COUNCIL
+from micro_projects.cycles.ruleset.groups.local import LOCAL
 from micro_projects.cycles.ruleset.groups.money import MONEY_RULES
 from micro_projects.cycles.ruleset.groups.notices import NOTICE_RULES
 from micro_projects.cycles.ruleset.groups.proposing import PROPOSING
@@ -19,6 +20,7 @@ GROUPS: tuple[Group, ...] = (
     MONEY_RULES,
     SIMPLIFIED,
     PROPOSING,
+    LOCAL,
     NOTICE_RULES,
     COUNCIL,
     VOTING,

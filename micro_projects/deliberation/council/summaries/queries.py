@@ -103,8 +103,9 @@ def list_open_proposals(cycle: Cycle, now: datetime) -> list[OpenProposal]:
     for row in rows:
         proposal = row.Proposal
         if proposal.state == "screened_in":
+            awaited = "prior_review" if proposal.prior_review == "pending" else "notice"
             proposals.append(
-                OpenProposal(proposal, "rerun" if row.owed else "held" if row.objected else "notice")
+                OpenProposal(proposal, "rerun" if row.owed else "held" if row.objected else awaited)
             )
             continue
         assessed = opinions[proposal.id].assessed if proposal.id in opinions else None

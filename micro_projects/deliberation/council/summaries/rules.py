@@ -14,6 +14,7 @@ TIME_TO_REVISE = timedelta(days=2)
 
 STATUSES = {
     "ready": N_("可以写小结"),
+    "prior_review": N_("正在讨论，等前置审议"),
     "notice": N_("正在讨论，等提议公开生效"),
     "running": N_("正在讨论"),
     "held": N_("等异议办结或补充公示期满"),

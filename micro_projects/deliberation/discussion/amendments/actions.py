@@ -91,7 +91,11 @@ def offer_merge(
     )
     db.session.add(offer)
     db.session.flush()
-    own_ids = {proposal.id for proposal in parts if proposal.author_id == survivor.author_id}
+    own_ids = {
+        proposal.id
+        for proposal in parts
+        if (proposal.author_id, proposal.by_committee) == (survivor.author_id, survivor.by_committee)
+    }
     db.session.add_all(
         MergePart(
             merge_id=offer.id,

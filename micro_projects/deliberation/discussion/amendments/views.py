@@ -16,6 +16,7 @@ from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AmendForm, MergeForm
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import adds_nothing
+from micro_projects.proposals.proposal import authorship
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -175,7 +176,7 @@ def _render_merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
         for part, proposal, _ in parts
         if actor
         and part.agreed is None
-        and (proposal.author_id == actor.person_id or is_worker(actor, proposal.path))
+        and (authorship.is_author(actor, proposal) or is_worker(actor, proposal.path))
     ]
     differences = [
         (proposal, field_changes(redact_text(texts[proposal.id].words, redacted), joint))

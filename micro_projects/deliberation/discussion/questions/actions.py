@@ -28,7 +28,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal import authorship, procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -109,7 +109,11 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
     require(not queries.is_answered(question.id), question_rules.ALREADY_ANSWERED)
     require(not queries.is_hidden(question.id), question_rules.QUESTION_HIDDEN)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
-    answerer_id = proposal.author_id if question.to_role == question_rules.AUTHOR else by.id
+    answerer_id = (
+        proposal.author_id
+        if question.to_role == question_rules.AUTHOR and not proposal.by_committee
+        else by.id
+    )
     db.session.add(Answer(question_id=question.id, by_id=answerer_id, text=words, at=now))
     db.session.flush()
     audit_trail.write_audit_entry(
@@ -129,7 +133,7 @@ def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
     A community worker may answer for the author.
     """
     if to_role == question_rules.AUTHOR:
-        return by.person_id == proposal.author_id or is_worker(by, proposal.path)
+        return authorship.is_author(by, proposal) or is_worker(by, proposal.path)
     return by.holds(frozenset({to_role}), proposal.path)
 
 

@@ -28,6 +28,7 @@ from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal import authorship
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -141,7 +142,7 @@ def may_plan(by: Actor, proposal: Proposal) -> bool:
     """Return whether `by` may manage a proposal's site visits: its author, a community worker, officer or
     moderator.
     """
-    return by.person_id == proposal.author_id or by.holds(rules.PLANNERS, proposal.path)
+    return authorship.is_author(by, proposal) or by.holds(rules.PLANNERS, proposal.path)
 
 
 def visit(token: str) -> tuple[SiteVisit, Proposal]:

@@ -1,0 +1,39 @@
+"""Who speaks for a proposal: its author or, if it was made in its name, the residents' committee."""
+
+from __future__ import annotations
+
+from sqlalchemy import case
+
+from micro_projects.community.people.models import Person
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.proposals.proposal.models import Proposal
+
+COMMITTEE_NAME = "居民委员会"  # zh only
+PUBLIC_NAME = case(
+    (Proposal.by_committee & (Person.id == Proposal.author_id), COMMITTEE_NAME), else_=Person.public_name
+)
+"""The name under which a `Person` appears as the writer of a `Proposal`."""
+_COMMITTEE = frozenset({"committee"})
+
+
+def may_propose_as_committee(actor: Actor, cycle: Cycle) -> bool:
+    """Return whether the actor may make a proposal in the committee's name in this batch."""
+    return cycle.pack.committee_proposals and actor.holds(_COMMITTEE, cycle.path)
+
+
+def is_author(actor: Actor, proposal: Proposal) -> bool:
+    """Return whether the proposal is the actor's. The committee's belongs to whoever is in office."""
+    if proposal.by_committee:
+        return actor.holds(_COMMITTEE, proposal.path)
+    return actor.person_id == proposal.author_id
+
+
+def needs_seconders(proposal: Proposal, cycle: Cycle) -> bool:
+    """Return False for the committee's proposals, unless they have moved to a batch without that rule."""
+    return not (proposal.by_committee and cycle.pack.committee_proposals)
+
+
+def build_author_facts(proposal: Proposal) -> dict[str, bool]:
+    """Return the fact that labels the committee's proposal in a disclosure; nothing for a resident's."""
+    return {"by_committee": True} if proposal.by_committee else {}
