@@ -19,7 +19,10 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
-from micro_projects.deliberation.council.motions.queries import barred_choices, select_reviewed_officer
+from micro_projects.deliberation.council.motions.officer_conflicts import (
+    barred_choices,
+    select_reviewed_officer,
+)
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.petitions.models import Petition, PetitionSignature
 from micro_projects.deliberation.council.recusals.interest_models import Interest

@@ -115,7 +115,9 @@ def _build_print_content(entry: LogEntry, facts: dict[str, Any] | None, *, in_fu
     tables += [template_blocks.table(overview)] if overview else []
     brief = overview is not None and not in_full
     if brief:  # residents at the board must be able to read the summary that they can object to
-        summary = {key: facts[key] for key in ("discussion_summary", "summarised_by") if key in facts}
+        summary: dict[str, Any] = {
+            key: facts[key] for key in ("discussion_summary", "summarised_by") if key in facts
+        }
         content = fact_layout.block(summary)
     return {
         "tables": tables,

@@ -9,7 +9,7 @@ from flask import render_template
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council.convening import agenda_additions
-from micro_projects.deliberation.council.motions.queries import barred_choices
+from micro_projects.deliberation.council.motions.officer_conflicts import barred_choices
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.petitions.models import Petition

@@ -12,8 +12,7 @@ from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.convening.actions import APPEAL
 from micro_projects.deliberation.council.live.state_updates import in_session
-from micro_projects.deliberation.council.motions import queries as motion_queries
-from micro_projects.deliberation.council.motions import vote_refusals
+from micro_projects.deliberation.council.motions import officer_conflicts, vote_refusals
 from micro_projects.deliberation.council.motions.actions import new_motion, papers_fresh
 from micro_projects.deliberation.council.motions.vote_removal import lapse
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
@@ -162,8 +161,8 @@ def decide_in_office(
     permit(by, "motion.decide_in_office", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(reason, refusals.EMPTY_REASON)
-    barred = motion_queries.barred_choices(by, [motion.id], now).get(motion.id)
-    require(barred != motion_queries.EITHER, refusals.OFFICE_INTERESTED)
+    barred = officer_conflicts.barred_choices(by, [motion.id], now).get(motion.id)
+    require(barred != officer_conflicts.EITHER, refusals.OFFICE_INTERESTED)
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
