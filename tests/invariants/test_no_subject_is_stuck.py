@@ -44,7 +44,7 @@ ACTS: dict[str, dict[str, str]] = {
         "readmit": BY_MOTION,
         "begin": "proposal.begin",
         "merge": "deliberation.answer_merge",
-        "advance": BY_MOTION,
+        "advance": f"{BY_MOTION} deliberation.summarise",
         "not_advance": BY_MOTION,
         "defer": f"{BY_MOTION} {BY_OBJECTION} round.freeze proposal.begin",
         "refer": BY_MOTION,

@@ -105,9 +105,6 @@ def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
                 "screening_ground": row.get("ground"),
                 "screening_reason": row.get("reason"),
                 "stage": outcome,
-                "by_committee": bool(row.get("by_committee")),
-                "screening_ground_text": row.get("ground_text"),
-                "prior_review": row.get("prior_review"),
             },
         )
 
