@@ -19,7 +19,7 @@ from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, RandomDraw
-from micro_projects.disclosure.notices import actions, preview_page, repeated_rules
+from micro_projects.disclosure.notices import actions, preview_page, ruleset_reuse
 from micro_projects.disclosure.objections import handler_assignment
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
@@ -47,7 +47,7 @@ def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Noti
     reused = None
     if cycle.batch == 1:
         summary = build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool))
-    elif not supersedes and (reused := repeated_rules.find_reusable_notice(cycle)):
+    elif not supersedes and (reused := ruleset_reuse.find_reusable_notice(cycle)):
         summary = build_message(REPEATED_RULES, year=cycle.year, batch=cycle.batch, notice=reused)
     else:
         summary = build_message(LATER_PACK, year=cycle.year, batch=cycle.batch)
@@ -97,7 +97,7 @@ BINDINGS = (
     inbox_hookspecs.select_message_withheld.bind(sentence_withheld),
     web_hookspecs.list_desk_items.bind("notices", tasks.items),
     web_hookspecs.render_disclosure_preview.bind(preview_page.page),
-    cycle_hookspecs.find_reusable_notice.bind(repeated_rules.find_reusable_notice),
+    cycle_hookspecs.find_reusable_notice.bind(ruleset_reuse.find_reusable_notice),
     cycle_hookspecs.cycle_opened.bind(post_ruleset_notice),
     cycle_hookspecs.cycle_opened.bind(event_listeners.cycle_opened),
     cycle_hookspecs.cycle_postponed.bind(event_listeners.cycle_postponed),

@@ -28,7 +28,7 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.queries import select_full_notice_times
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.log.writer import part_hash
-from micro_projects.disclosure.notices.repeated_rules import check_skipped_periods
+from micro_projects.disclosure.notices.ruleset_reuse import check_skipped_periods
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.printouts.integrity import CHECKS as SHEET_CHECKS
 from micro_projects.disclosure.redactions.integrity import CHECKS as REDACTION_CHECKS

@@ -13,7 +13,7 @@ from alembic.config import Config
 from alembic.migration import MigrationContext
 from alembic.operations import ops
 from jinja2 import Template
-from sqlalchemy import event, inspect
+from sqlalchemy import False_, True_, event, inspect
 from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
 
@@ -247,11 +247,13 @@ def _render_trigger_names(triggers: list[Trigger]) -> str:
 
 
 def _render_custom_type(kind: str, item: Any, context: Any) -> str | Literal[False]:
-    """Render the custom column types as plain SQLAlchemy ones; False selects Alembic's default."""
+    """Render custom column types and Boolean defaults portably; False selects Alembic's default."""
     if kind == "type" and isinstance(item, UtcDateTime):
         return "sa.DateTime(timezone=True)"
     if kind == "type" and isinstance(item, MoneyType):
         return "sa.BigInteger()"
+    if kind == "server_default" and isinstance(default := getattr(item, "arg", None), False_ | True_):
+        return f"sa.{default}()"  # Alembic would write SQLite's 0 or 1, which PostgreSQL refuses
     return False
 
 

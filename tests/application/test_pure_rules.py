@@ -19,7 +19,14 @@ print(json.dumps(sorted(sys.modules)))
 def pure_modules() -> list[str]:
     """Every kernel module and every package's `rules.py`, `…_rules.py`, `rules_….py`, or module in `rules/`."""
     package = ROOT / "micro_projects"
-    paths = {*package.glob("kernel/**/*.py"), *package.rglob("*rules*.py"), *package.glob("**/*rules*/*.py")}
+    patterns = (
+        "kernel/**/*.py",
+        "**/*rules.py",
+        "**/rules_*.py",
+        "**/*rules/*.py",
+        "cycles/ruleset/validation.py",
+    )
+    paths = {path for pattern in patterns for path in package.glob(pattern)}
     names = (str(p.relative_to(ROOT).with_suffix("")).replace("/", ".") for p in paths)
     return sorted(name.removesuffix(".__init__") for name in names)
 

@@ -12,7 +12,7 @@ from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice
-from micro_projects.disclosure.notices.repeated_rules import check_skipped_periods
+from micro_projects.disclosure.notices.ruleset_reuse import check_skipped_periods
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db

@@ -85,11 +85,11 @@ NO_CHANNEL = Refusal("no_such_channel", N_("现在不能用这种方式通知您
 
 def next_sending_time(at: datetime, zone: tzinfo) -> datetime:
     """Return the earliest time from `at` that is within sending hours (8:00 to 21:00 in `zone`)."""
-    local_time = at.astimezone(zone)
-    if local_time.time() < time(8):
-        return local_time.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
-    if local_time.time() >= time(21):
-        morning = local_time + timedelta(days=1)
+    local = at.astimezone(zone)
+    if local.time() < time(8):
+        return local.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
+    if local.time() >= time(21):
+        morning = local + timedelta(days=1)
         return morning.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
     return at
 

@@ -18,7 +18,7 @@ def check_prior_reviews() -> Iterator[Finding]:
     """Yield a finding for each proposal that went on notice unreviewed, or returned and not readmitted."""
     cycle_ids = [cycle.id for cycle in db.session.scalars(select(Cycle)) if cycle.pack.prior_review_body]
     readmitted = exists().where(
-        ScreeningAppeal.proposal_id == PriorReview.proposal_id, ScreeningAppeal.readmitted
+        ScreeningAppeal.proposal_id == PriorReview.proposal_id, ScreeningAppeal.readmitted.is_(True)
     )
     cleared = select(PriorReview.proposal_id).where(PriorReview.forwarded | readmitted)
     query = select(SubjectRow.code).where(
