@@ -156,3 +156,12 @@ def test_schema_of_later_release_counts_as_up_to_date(engine):
     with engine.begin() as connection:
         connection.exec_driver_sql("UPDATE alembic_version SET version_num = '0001'")
     assert not is_newest(engine)
+
+
+def test_generated_boolean_default_is_valid_on_both_databases(engine, tmp_path, monkeypatch):
+    shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
+    monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
+    migrations.downgrade(engine, "0068")  # before `proposal.by_committee`
+    with engine.connect() as connection:
+        source = migrations.write(connection, "add_flag").read_text()
+    assert re.search(r"by_committee.*server_default=sa\.false\(\)", source)
