@@ -24,7 +24,6 @@ from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.cycles import schedule
-from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
@@ -200,17 +199,6 @@ class PlanCycle(Form):
     def dates(self) -> dict[str, tuple[datetime, datetime | None]]:
         """Return each phase's (start, end) as local midnights. Only proposing has an end."""
         return schedule.build_phases(self.data)
-
-    def check_schedule(self, earliest: date) -> bool:
-        """Attach an error to each date that cannot be met if proposing opens on `earliest`; return True if none."""
-        for field, first in ((self.proposing_from, earliest), (self.proposing_to, earliest + LEAST_LEFT)):
-            if field.data < first:
-                message = _l(
-                    "来不及：先要开会表决、公示规则，再留七天征集。请填%(day)s或以后的日期。",
-                    day=first.isoformat(),
-                )
-                field.errors = [*field.errors, message]
-        return not self.errors
 
 
 for _entry in ENTRIES.values():

@@ -130,11 +130,8 @@ def plan_post(place: str) -> Any:
     planned = (community, form.year.data, form.pack(), form.dates())
     batch = _get_batch(form, community)
     try:
-        actions.require_valid_plan(*planned, now(), batch=batch)
-        earliest = schedule.find_earliest_start(form.pack(), queries.ruleset_of(community.id), now())
-        if not form.check_schedule(earliest):
-            return _render_plan_page(form, community), 422
         if not form.confirm.data:
+            actions.require_valid_plan(*planned, now(), batch=batch)
             return _render_preview(form, community)
         with begin_write() as at:
             cycle = actions.plan(get_actor(), *planned, at, batch=batch)
@@ -148,6 +145,7 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
     ruleset, before = form.pack(), _find_previous(form, community)
     return render_template(
         "cycles/preview.html",
+        earliest=schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now()),
         form=form,
         batch_of=_get_batch_year(),
         place=community,

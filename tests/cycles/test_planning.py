@@ -142,8 +142,6 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
         ({"year": "2026", "days_d2": "25"}, "要比“公示工作日”长"),
         ({"proposing_to": "2026-02-30"}, "请填写像 2026-03-02 这样的日期"),
         ({"proposing_to": "2026-03-01", "proposing_from": "2026-02-02"}, "已经过去"),
-        ({"proposing_from": "2026-03-12"}, "请填2026-03-13或以后"),
-        ({"proposing_from": "2026-03-13", "proposing_to": "2026-03-19"}, "请填2026-03-20或以后"),
         ({"voting_from": "2026-05-01"}, "先后不对"),
         ({"rule": "whoever"}, "Not a valid choice"),
     ],
@@ -273,3 +271,11 @@ def test_suggested_dates_allow_for_holidays(client, founded, clock):
     sign_in(client, "moderator")
     first = re.search(r'name="proposing_from"[^>]*value="([^"]+)"', client.get(NEW).text)[1]
     assert first == "2026-10-10"
+
+
+@pytest.mark.parametrize(("first_day", "is_early"), [("2026-03-12", True), ("2026-03-13", False)])
+def test_early_start_gets_a_warning_and_is_still_accepted(client, founded, first_day, is_early):
+    sign_in(client, "worker1")
+    preview = client.post(NEW, data={**TYPED, "proposing_from": first_day, "preview": "1"})
+    assert (preview.status_code, "预计2026-03-13才能开始征集" in preview.text) == (200, is_early)
+    assert plan(client, proposing_from=first_day).status_code == 303
