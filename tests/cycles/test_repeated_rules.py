@@ -52,7 +52,10 @@ def test_repeated_batch_takes_proposals_at_once_and_verifies(story, tmp_path):
     db.session.rollback()
     assert findings() == []
     (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026B2")))
-    assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
+    report = verify(str(tmp_path / "bundle.zip"), to=io.StringIO())
+    assert not report.faults
+    # A batch's bundle does not hold the earlier batch's notice.
+    assert [line.code for check, line in report.cannots if check == "period"] == ["no_earlier_rules"]
 
 
 def test_rules_still_on_notice_get_a_full_period_again(story):

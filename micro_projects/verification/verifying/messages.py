@@ -206,6 +206,11 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "this machine does not know the time zone %(zone)s; install tzdata and check again",
     ),
     "provisional": ("“日历未定”的说明不对", "says wrongly whether the calendar is provisional"),
+    "period_skipped": ("实施细则应有公示期，却没有", "these rules needed a notice period, but had none"),
+    "no_earlier_rules": (
+        "这一批沿用的实施细则，其公示和生效记录不在这里",
+        "the notice that put these repeated rules into effect is not here",
+    ),
     "shortened": ("延长后反而提前结束", "an extension that ends sooner"),
     "time_not_disclosed": ("没有公开“%(what)s”，不能核对", "“%(what)s” is not disclosed: not recomputable"),
     "time_wrong": (

@@ -117,3 +117,31 @@ def test_evaluation_is_checked_against_ruleset_of_its_own_cycle(ask: Ask, other:
 
 def test_rule_absent_from_ruleset_is_not_compared(ask: Ask) -> None:
     assert evaluation_findings(ask, CYCLE, {"solved": 6000}) == []
+
+
+@pytest.mark.parametrize(
+    ("allowed", "released", "changes", "is_fault"),
+    [
+        (True, True, {}, False),
+        (False, True, {}, True),
+        (True, False, {}, True),
+        (True, True, {"year": 2027}, True),
+        (True, True, {"pack": {"notice_days": {"C1": 3}, "skip_repeated_notice": True}}, True),
+    ],
+)
+def test_only_rules_already_in_effect_may_skip_their_period(
+    ask: Ask, allowed: bool, released: bool, changes: dict[str, Any], is_fault: bool
+) -> None:
+    bench, first, second = build_sample_log(), f"{CYCLE}-C1", f"{CYCLE}B2-C1"
+    ruleset = {"notice_days": {"C1": 5}, "skip_repeated_notice": allowed}
+    facts = {"cycle": CYCLE, "notice": first, "pack": ruleset, "year": 2026}
+    index = bench.add(
+        "notice.C1", facts | {"period": facts_of(bench, "notice.D3")["period"]}, f"cycle:{first}", AT
+    )
+    if released:
+        repeat_entry(bench, "notice.released", notice=first)
+    bench.add(
+        "notice.C1", facts | {"notice": second, "period": {"days": None}} | changes, f"cycle:{second}", AT
+    )
+    assert ("period_skipped" in faults(ask, bench)) == is_fault
+    assert ("period_skipped" in faults(ask, bench, index)) == (not allowed)

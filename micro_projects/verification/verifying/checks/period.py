@@ -71,7 +71,9 @@ def _check_posted_period(
     """Record a notice's stated period and check it against a recomputation from the calendar."""
     published = parse_stated_period(entry)
     if published is None:
-        return  # the notice has no period
+        if entry.kind == "notice.C1":
+            yield from _check_skipped_period(case, entry)
+        return
     case.periods.setdefault(strict_json.text(entry.facts, "notice"), []).append(
         (case.place(entry), published)
     )
@@ -89,6 +91,35 @@ def _check_posted_period(
     if published.provisional != expected.provisional:
         yield fault(entry.where, "provisional")
     yield Checked(1)
+
+
+def _check_skipped_period(case: VerificationRun, entry: Entry) -> Iterator[ReportLine]:
+    """Check that rules published without a period allow this, and had already taken effect in the same year."""
+    ruleset = strict_json.mapping(entry.facts, "pack")
+    if "notice_days" not in ruleset:
+        return  # these rules name no period to skip
+    if ruleset.get("skip_repeated_notice") is not True:
+        yield fault(entry.where, "period_skipped")
+        return
+    year = strict_json.number(entry.facts, "year")
+    same_rules: set[str] = set()
+    is_complete = case.logs[entry.log].whole and not any(case.of("log.begun"))
+    for earlier in case.of("notice.C1", "notice.released"):
+        if earlier.place != entry.place or case.place(earlier) >= case.place(entry):
+            continue
+        if not isinstance(earlier.facts, dict):
+            is_complete = False
+        elif earlier.kind == "notice.C1":
+            if (earlier.facts.get("year"), earlier.facts.get("pack")) == (year, ruleset):
+                same_rules.add(strict_json.text(earlier.facts, "notice"))
+        elif (code := strict_json.text(earlier.facts, "notice")) in same_rules and code in case.periods:
+            yield Checked(1)
+            return
+    yield (
+        fault(entry.where, "period_skipped")
+        if is_complete
+        else report_unchecked(entry.where, "no_earlier_rules")
+    )
 
 
 def _check_extension(
