@@ -7,6 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.places.queries import get_sole_community_code
+from micro_projects.execution.providers.queries import select_paper_provider_ids
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tasks import TaskItem
@@ -33,7 +34,8 @@ def items(actor: Actor, now: datetime) -> list[TaskItem]:
     # only district administrators manage the calendar
     for year in queries.holidays_missing(now) if top_path == f"{code}/" else ():
         tasks.append(TaskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
-    if waiting_count := activation_queries.officials_without_code(top_path, now):
+    on_paper = select_paper_provider_ids()
+    if waiting_count := activation_queries.officials_without_code(top_path, now, on_paper=on_paper):
         tasks.append(TaskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting_count)}))
     communities = queries.list_setup_statuses(top_path)
     admission_task = (

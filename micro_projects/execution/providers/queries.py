@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import exists, select
+from sqlalchemy import Select, exists, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people import queries as people_queries
@@ -53,3 +53,8 @@ def find_inviting_area(firm: Contractor) -> Place | None:
     )
     rows = db.session.execute(query).all()
     return rows[0][1] if [role for role, _place in rows] == ["contractor"] else None
+
+
+def select_paper_provider_ids() -> Select[int]:
+    """Build the query for the person ids of the providers who work on paper."""
+    return select(Contractor.person_id).where(Contractor.on_paper)

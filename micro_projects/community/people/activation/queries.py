@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, and_, case, func, or_, select, union
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.people import queries
@@ -86,10 +86,10 @@ def officials(
     return list(by_person.values())
 
 
-def officials_without_code(path: str, now: datetime) -> int:
+def officials_without_code(path: str, now: datetime, *, on_paper: Select[int] | Sequence[int] = ()) -> int:
     """Return how many role holders in or below the area have neither an account nor a valid activation code.
 
-    Contractors do not count: they can work on paper.
+    `on_paper` gives the person ids of contractors who need no account.
     """
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
@@ -97,7 +97,8 @@ def officials_without_code(path: str, now: datetime) -> int:
         .outerjoin(Account, Account.person_id == RoleHolding.person_id)
         .outerjoin(Activation, _has_valid_code(now, RoleHolding.person_id))
         .where(Place.path.startswith(path, autoescape=True), without_account())
-        .where(_is_current_or_future_term(now), Activation.id.is_(None), RoleHolding.role != "contractor")
+        .where(_is_current_or_future_term(now), Activation.id.is_(None))
+        .where((RoleHolding.role != "contractor") | RoleHolding.person_id.not_in(on_paper))
     )
     return db.session.scalar(query) or 0
 
