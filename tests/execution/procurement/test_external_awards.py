@@ -16,6 +16,7 @@ from micro_projects.community.people.queries import vault
 from micro_projects.demo import executing
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Stuck
+from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.execution.contractors import suspension_actions
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.external_awards.actions import record_award
@@ -25,6 +26,7 @@ from micro_projects.execution.project import award_queries, queries, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.onboarding import tasks as setup_tasks
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
@@ -215,3 +217,28 @@ def test_winner_without_account_is_paid_and_the_exports_verify(works, tmp_path):
     assert published_schemas.faults("release-package-schema.json", package) == []
     (tender,) = (release["tender"] for release in package["releases"] if "tender" in release["tag"])
     assert (tender["procurementMethod"], tender["numberOfTenderers"]) == ("limited", 3)
+
+
+@pytest.mark.integration
+def test_losing_individuals_name_is_logged_apart_from_the_bids(works):
+    handyman = replace(make_bid(works, 2, name="何大力", credit_code=""), kind="individual")
+    record_bids(
+        works.born(BUDGET, "works"), make_bid(works, 1), handyman, make_bid(works, 3, name="远山建设")
+    )
+    parts = db.session.scalars(select(ContentPart)).all()
+    assert [part.name for part in parts if "何大力".encode() in part.body] == ["person-1"]
+    assert [part.name for part in parts if "远山建设".encode() in part.body] == ["facts"]
+
+
+@pytest.mark.integration
+def test_administrator_is_reminded_only_of_providers_who_need_an_account(works):
+    def count_waiting():
+        tasks = setup_tasks.items(works.as_("admin"), works.now)
+        return sum(int(task.facts["count"]) for task in tasks if task.what == setup_tasks.ACCOUNTS)
+
+    before = count_waiting()
+    submit_form(works.born(BUDGET, "works").registered(1))
+    assert count_waiting() == before
+    with begin_write():
+        award_queries.contractor(credit(7)).on_paper = False
+    assert count_waiting() == before + 1
