@@ -6,6 +6,7 @@ from datetime import date, datetime, timedelta
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import notice_period
+from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -32,6 +33,14 @@ def suggest_days(year: int, today: date, earliest: date) -> dict[str, date]:
     """Return typical dates for a plan, by the planning form's field names."""
     first = max(today + LEAD, date(year, 1, 1), earliest)
     return {name: first + timedelta(days=offset) for name, offset in _USUAL_OFFSETS.items()}
+
+
+def suggest_shortest_days(year: int, earliest: date) -> dict[str, date]:
+    """Return a plan's dates with the earliest, shortest proposing window. Later phases keep their spacing."""
+    first = max(date(year, 1, 1), earliest)
+    saved = timedelta(days=_USUAL_OFFSETS["proposing_to"]) - LEAST_LEFT
+    days = {name: first + timedelta(days=offset) - saved for name, offset in _USUAL_OFFSETS.items()}
+    return days | {"proposing_from": first}
 
 
 def build_phases(days: dict[str, date]) -> dict[str, tuple[datetime, datetime | None]]:

@@ -56,12 +56,18 @@ def test_wizard_leaves_a_plan_that_can_be_edited_until_the_council_is_convened(a
     plan = moderator.get(form).form(names=frozenset({"pool"})).values
     assert plan["seconders"] + plan["proposing_from"] + plan["proposing_to"] == [
         "3",
-        "2026-03-16",
-        "2026-04-14",
+        "2026-03-13",
+        "2026-03-20",
     ]
     session = moderator.submit(f"/c/{PLACE}/sessions/new", starts_at="2026-03-06T19:00", venue="活动室")
     assert "启动2026年度" in session.text
     assert "已经列入会议议程" in moderator.client.post(form, data=plan | {"confirm": "1"}).text
+
+
+@pytest.mark.parametrize(("preset", "cut_off"), [("simplified", "2026-03-20"), ("standard", "2026-04-14")])
+def test_first_window_is_short_only_under_the_simplified_procedure(app, preset, cut_off):
+    page = run_wizard(app, preset=preset).get(f"/c/{PLACE}/cycles/new")
+    assert page.form(names=frozenset({"pool"})).values["proposing_to"] == [cut_off]
 
 
 def test_wizard_errors_keep_answers_and_create_nothing(client, inside):

@@ -69,7 +69,11 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     today, ruleset = now.astimezone(ZONE).date(), build_ruleset(setup.preset, setup.budget)
     earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
     year = (today + schedule.LEAD).year
-    phases = schedule.build_phases(schedule.suggest_days(year, today, earliest))
+    if ruleset.procedure == "simplified":
+        days = schedule.suggest_shortest_days(year, earliest)
+    else:
+        days = schedule.suggest_days(year, today, earliest)
+    phases = schedule.build_phases(days)
     cycle_actions.save_plan(by, place, year, 1, ruleset.frozen().decode(), phases, now)
 
 
