@@ -85,6 +85,11 @@ def can_purchase(project: Project) -> bool:
     )
 
 
+def uses_receipts(project: Project) -> bool:
+    """Return whether the project has taken the receipt route, or still can."""
+    return bool(project.purchase) or can_purchase(project)
+
+
 def announce_date(by: Actor, project: Project, day: date, now: datetime) -> None:
     """Publish when the activity or delivery is planned, so that supervisors can attend."""
     permit(by, "project.announce_date", project.place_id, project.path)

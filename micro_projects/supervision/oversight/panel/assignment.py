@@ -41,9 +41,9 @@ class Shortlist(NamedTuple):
 
 
 def assign_projects(by: Actor, panel: SupervisorPanel, projects: Sequence[Project], now: datetime) -> None:
-    """Fill the projects' vacancies. Every project gets one supervisor before any gets a second."""
+    """Fill the projects' vacancies. Each gets one supervisor, then a volunteer, before any gets a second volunteer."""
     for wanted in range(1, SEATS + 1):
-        for project in projects:
+        for project in sorted(projects, key=_has_volunteer):
             serving = oversight_queries.serving(project.id)
             if len(serving) >= wanted:
                 continue
@@ -84,6 +84,13 @@ def notify_organisers(project: Project, sentence: Sentence, now: datetime) -> No
     """Notify the workers and moderators, with a link to the project's supervision page."""
     holders = people_queries.holders(project.path, now, ("worker", "moderator"))
     send_notification({holder.person_id for holder in holders}, sentence, url(project), now)
+
+
+def _has_volunteer(project: Project) -> bool:
+    """Return whether somebody other than a stand-in supervises the project."""
+    return any(
+        seat.state == "serving" and seat.tier == "resident" for seat in oversight_queries.seats(project.id)
+    )
 
 
 def _list_silent_seats(project: Project, now: datetime) -> list[Supervisor]:

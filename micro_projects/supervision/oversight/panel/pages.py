@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import render_template
 
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.actions import uses_receipts
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms
 from micro_projects.supervision.oversight import queries as oversight_queries
@@ -37,4 +38,5 @@ def render_panel(
         extra=format_refusal_lines(refused),
         now=now(),
         hours=guide_texts.HOURS,
+        by_receipts=uses_receipts(project),
     )

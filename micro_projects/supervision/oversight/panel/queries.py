@@ -29,6 +29,14 @@ def list_applications(panel: SupervisorPanel) -> Sequence[PanelVolunteer]:
     return db.session.scalars(query.order_by(PanelVolunteer.rank)).all()
 
 
+def has_volunteered(panel: SupervisorPanel, person_id: int) -> bool:
+    """Return whether a person has volunteered for the panel and not withdrawn."""
+    query = select(PanelVolunteer.rank).filter_by(
+        panel_id=panel.cycle_id, person_id=person_id, withdrawn_at=None
+    )
+    return db.session.scalar(query) is not None
+
+
 def list_volunteers(project: Project, now: datetime) -> list[int]:
     """Return, in order, the volunteers of a project's panel who are still on the roll and hold no barring role."""
     query = (

@@ -12,7 +12,7 @@ from micro_projects.community.people.queries import names
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import announce_date, can_purchase
+from micro_projects.execution.purchases.actions import announce_date, can_purchase, uses_receipts
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight.blueprint import bp
@@ -42,12 +42,13 @@ def project(code: str) -> Any:
     project = project_queries.project(code)
     seats, after = queries.seats_shown(project.id), paging.after_id()
     call = queries.call_of(project.id)
-    panel = call.panel if call else None
+    panel, actor = call.panel if call else None, get_actor_or_none()
     return render_template(
         "supervision/oversight/supervisors/project.html",
         project=project,
         call=call,
         panel=panel,
+        has_volunteered=bool(panel and actor and panel_queries.has_volunteered(panel, actor.id)),
         is_finished=project.state in FINISHED,
         seats=seats,
         visits=paging.page(queries.visits(project.id, paging.SIZE + 1, after), lambda row: row.inspection.id),
@@ -109,6 +110,7 @@ def _render_call(project: Project, form: forms.Consent, refused: Refused | None 
         now=now(),
         seats=rules.SEATS,
         hours=guide_texts.HOURS,
+        by_receipts=uses_receipts(project),
     )
 
 

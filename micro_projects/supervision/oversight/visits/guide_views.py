@@ -12,6 +12,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.actions import uses_receipts
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_texts, report_actions, report_queries
@@ -43,6 +44,7 @@ def guide(code: str) -> Any:
         texts=guide_texts,
         contacts=_list_contacts(project),
         own_seat=own_seat,
+        by_receipts=uses_receipts(project),
     )
 
 

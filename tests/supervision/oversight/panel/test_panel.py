@@ -237,3 +237,24 @@ def test_database_rejects_a_supervisor_who_never_volunteered(works):
     )
     with pytest.raises(Exception, match="supervisor_drawn refused"), begin_write():
         db.session.add(seat)
+
+
+@pytest.mark.integration
+def test_late_volunteer_first_joins_the_projects_that_have_only_a_stand_in(works, forms, tmp_path):
+    codes = fund(works, 5)
+    volunteer(works, FIRST)
+    works.pass_days(5)
+    text = forms.open(FIRST, "/oversight").text
+    assert "代任监督员" in text
+    assert "轮流安排的居民监督员" not in text
+    assert "了解职责并报名" not in text
+    assert "了解职责并报名" in forms.open(SECOND, "/oversight").text
+    for path in ("/supervise", "/supervise/guide"):
+        duties = forms.open(SECOND, path).text
+        assert "核对照片和票据" in duties
+        assert "个小时" not in duties
+
+    volunteer(works, SECOND)
+    works.pass_days(0.01)
+    assert [SECOND in list_supervisors(works, code) for code in codes] == [True, False, False, True, True]
+    assert_seats_verify(works, tmp_path)
