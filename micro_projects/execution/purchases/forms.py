@@ -123,7 +123,15 @@ class RepairReceiptRow(ReceiptRow):
 class RecordRepair(Deliver, ClaimReceipts):
     """A small repair, with photos before and after, and its receipts."""
 
-    before = PhotoField(_l(BEFORE_REPAIR), [required()], description=_l("会公开。请不要拍到别人的脸和门牌。"))
+    before = PhotoField(
+        _l(BEFORE_REPAIR),
+        [
+            required(
+                _l("没有拍的，可以用提案里的照片；提案里也没有的，不能凭票报销，请找街道专员改按合同办理。")
+            )
+        ],
+        description=_l("会公开。请不要拍到别人的脸和门牌。"),
+    )
     after = EvidenceField(
         _l(AFTER_REPAIR),
         [required()],

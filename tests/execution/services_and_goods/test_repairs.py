@@ -74,7 +74,7 @@ def test_repair_is_reimbursed_against_a_receipt_and_two_photos(works, forms):
         "维修，请居民监督员到场"
         in forms.submit("worker1", "/purchase/date", planned_on=str(works.today())).text
     )
-    with pytest.raises(Stuck, match=r"422.*维修前的照片"):
+    with pytest.raises(Stuck, match=r"422.*维修前的照片.*提案里的照片.*合同"):
         record_repair(forms, after="after")
     with pytest.raises(Stuck, match=r"422.*不能是同一张"):
         record_repair(forms, before="after", after="after")
