@@ -22,6 +22,7 @@ from micro_projects.disclosure.forms import ReportPosted, build_posting_form
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.notices import actions, display, page_queries
+from micro_projects.disclosure.notices.repeated_posting import is_repeated_posting
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.printouts import data as printout_data
@@ -140,6 +141,8 @@ def report(code: str) -> Any:
 
     def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""
+        if is_repeated_posting(get_actor(), notice_row, form.board.data, at):
+            return
         file_id = _attach_posting_photo(form, notice_row, at)
         actions.report_posted(get_actor(), notice_row, form.board.data, file_id, at)
 
