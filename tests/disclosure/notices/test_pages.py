@@ -245,7 +245,9 @@ def test_worker_reports_posting_enters_objection_and_confirms_box(story, client)
     assert client.post(f"/notices/{code}/enter", data=form).status_code == 303
     assert client.post(f"/notices/{code}/letter-box").status_code == 409
     story.at("2026-03-10T09:00+08:00")
+    assert "最迟<time" in client.get(f"/notices/{code}").text
     assert client.post(f"/notices/{code}/letter-box").status_code == 303
+    assert "最迟<time" not in client.get(f"/notices/{code}").text
     assert client.post(f"/notices/{code}/letter-box").status_code == 409
 
 

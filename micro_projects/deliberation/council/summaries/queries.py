@@ -163,6 +163,19 @@ def _select_open_proposals(cycle_id: int, now: datetime) -> Select[*tuple[Any, .
     )
 
 
+def list_awaited_answers(proposal_ids: Sequence[int]) -> dict[int, dict[str, datetime]]:
+    """Return, by proposal id, the roles that owe an answer to a visible question, with their earliest deadlines."""
+    query = select(Question).where(
+        Question.proposal_id.in_(proposal_ids),
+        ~exists().where(Answer.question_id == Question.id),
+        Question.id.not_in(moderation_queries.hidden_ids("question")),
+    )
+    awaited: dict[int, dict[str, datetime]] = {}
+    for question in db.session.scalars(query.order_by(Question.answer_by, Question.id)):
+        awaited.setdefault(question.proposal_id, {}).setdefault(question.to_role, question.answer_by)
+    return awaited
+
+
 def load_council(cycle: Cycle, now: datetime) -> Council:
     """Return the council of a cycle's community."""
     holders = people_queries.holders(cycle.path, now, ("moderator", "council_member"))

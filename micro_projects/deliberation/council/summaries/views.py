@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -13,13 +16,14 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.summaries import actions, queries, rules
 from micro_projects.deliberation.council.summaries.forms import SummaryForm
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
+from micro_projects.deliberation.discussion.questions.rules import ROLES_ASKED
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.preview import publish
+from micro_projects.web.preview import add_warning, publish
 
 
 @bp.get("/c/<place>/<cycle:year>/summary")
@@ -34,9 +38,16 @@ def show_summary(place: str, year: Slug) -> str:
 def publish_summary(place: str, year: Slug) -> Any:
     """Close the discussion and publish its summary."""
     cycle, form = cycle_queries.cycle(place, year), SummaryForm()
+
+    def save_summary(at: datetime) -> None:
+        """Publish the summary, and have its preview name the proposals that stay behind."""
+        actions.publish_summary(get_actor(), cycle, form.text.data, at)
+        if left_out := queries.list_open_proposals(cycle, at):
+            add_warning(_describe_left_out(left_out))
+
     return handle_form(
         form,
-        lambda at: actions.publish_summary(get_actor(), cycle, form.text.data, at),
+        save_summary,
         lambda refused: _render_page(cycle, form, refused),
         url_for("council.show_summary", **cycle.url_args),
         within=publish,
@@ -57,6 +68,17 @@ def request_deliberation(place: str, year: Slug) -> Any:
     )
 
 
+def _describe_left_out(rows: Sequence[queries.OpenProposal]) -> str:
+    """Name the proposals that a summary leaves out, and say what may happen to them."""
+    names = _("、").join(f"{row.proposal.code} {row.proposal.title}" for row in rows)
+    return str(
+        _(
+            "小结不包括：%(proposals)s。这些提案要另写小结、另行公示；本次小结生效时还没有办完的，可能顺延到下一批。",
+            proposals=names,
+        )
+    )
+
+
 def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None) -> str:
     """Render the page; only the council sees the forms."""
     actor, rows = get_actor_or_none(), queries.list_open_proposals(cycle, now())
@@ -70,6 +92,8 @@ def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None
             "requester_ids": queries.list_requester_ids(cycle.id) & writers.council.member_ids,
             "requests_needed": rules.count_requests_needed(len(writers.council.member_ids)),
         }
+    counts = comment_queries.arguments([row.proposal.id for row in rows]) if rows else {}
+    asked_ids = [proposal_id for proposal_id, count in counts.items() if count.get("unanswered")]
     return render_template(
         "deliberation/council/summary.html",
         place=place_queries.place(cycle.url_args["place"]),
@@ -77,7 +101,10 @@ def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None
         rows=rows,
         is_open=is_open,
         due_at=queries.find_summary_deadline(rows),
-        counts=comment_queries.arguments([row.proposal.id for row in rows]) if rows else {},
+        counts=counts,
+        awaited_answers=queries.list_awaited_answers(asked_ids) if asked_ids else {},
+        roles=ROLES_ASKED,
+        left_out=_describe_left_out([row for row in rows if row not in context["covered"]]),
         statuses=rules.STATUSES,
         summaries=queries.list_summaries(cycle.id),
         is_moderator=actor is not None and actor.holds(frozenset({"moderator"}), cycle.path),

@@ -13,6 +13,7 @@ from sqlalchemy import select
 from builders import conditions
 from builders.objections import Objecting, latest_notice
 from builders.open_discussion import SUMMARY, URL
+from builders.page_navigation import Person
 from builders.proposals import TEXT
 from builders.resolving import verify_bundle
 from builders.simplified import TEA
@@ -96,6 +97,7 @@ def test_a_question_at_the_counter_during_d1_delays_the_summary_but_a_late_one_d
     with begin_write() as now:
         entry = proposal_queries.entry_of(batch.as_("resident20").id, tea.place_id)
         question = ask(batch.as_("worker1"), tea, "officer", "有人接送吗？", now, entry=entry)
+    assert "有提问等街道专员答复，期限是<time" in batch.read("moderator")
     batch.clear_notice(tea, "D1")
     batch.pass_days(2)
     assert batch.list_statuses() == ["question"]
@@ -148,6 +150,11 @@ def test_a_proposal_under_objection_is_left_out_and_cannot_join_a_frozen_list(ba
     batch.clear_notice(tea, "D1")
     batch.pass_days(2)
     assert batch.list_statuses() == ["ready", "held"]
+    moderator = Person(batch.app, "moderator")
+    moderator.client.confirms = False
+    for page in (moderator.open(URL), moderator.press(URL, "预览小结", text=SUMMARY)):
+        assert f"小结不包括：{seats.code} {seats.title}。" in page.text
+        assert "可能顺延到下一批" in page.text
     batch.summarise()
     batch.meet_conditions(tea)
     session = batch.council.convene(days=20)
