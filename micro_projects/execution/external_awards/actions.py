@@ -30,7 +30,7 @@ from micro_projects.execution.providers.actions import add_provider
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
-from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -66,7 +66,12 @@ def record_award(by: Actor, project: Project, record: AwardRecord, now: datetime
     )
     _disclose_bids(project, procurement, record, bids, scan, now)
     winner = next(contractor for contractor, bid in bids.items() if bid.won)
-    return award_actions.award(by, project, winner.id, record.reason, now)
+    try:
+        return award_actions.award(by, project, winner.id, record.reason, now)
+    except Refused as error:
+        if advice := rules.ADVICE.get(error.refusal):
+            raise Refused(replace(error.refusal, next=advice), **error.facts) from error
+        raise
 
 
 def _validate_record(project: Project, record: AwardRecord, now: datetime) -> None:
@@ -89,6 +94,10 @@ def _identify_bidders(
     for bid in bids:
         name = bid.bidder.name
         require(bid.amount > ZERO, rules.WRONG_AMOUNT, name=name)
+        earlier = {
+            (matching.bare(other.bidder.name), other.bidder.credit_code) for other in identified.values()
+        }
+        require((matching.bare(name), bid.bidder.credit_code) not in earlier, rules.LISTED_TWICE, name=name)
         contractor = _find_contractor(bid.bidder, now) or _register_bidder(by, project, bid, now)
         require(contractor not in identified, rules.LISTED_TWICE, name=name)
         require(contractor_queries.suspended_until(contractor.id, now) is None, rules.SUSPENDED, name=name)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.execution.contractors.rules import Registration
+from micro_projects.execution.project import refusals
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -51,6 +52,18 @@ REPLACES_QUOTATIONS = Refusal(
     N_("请在理由里写明为什么不用那些报价。"),
     422,
 )
+ADVICE = {
+    refusals.TOO_DEAR: N_("请照采购记录核对金额；确实超过的，要重新采购。"),
+    refusals.TIED: N_("请核对填写的负责人和电话；没有填错的，请由另一位街道专员登记。"),
+    refusals.REASON_NEEDED: N_(
+        "中选的不是最低价，或者没有关联的报价家数不足。请核对报价，或在“理由”里说明；理由会公开。"
+    ),
+    **dict.fromkeys(
+        (refusals.TOO_FEW, refusals.TOO_FEW_TIED),
+        N_("请补上漏填的报价；确实不够的，请再找没有关联的单位报价，或在项目页邀请报价。"),
+    ),
+}
+"""What to do when a check shared with sealed quotations fails. Whoever copies a record cannot pick another winner."""
 
 
 @dataclass(frozen=True, slots=True)

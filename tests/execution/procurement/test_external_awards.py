@@ -242,3 +242,19 @@ def test_administrator_is_reminded_only_of_providers_who_need_an_account(works):
     with begin_write():
         award_queries.contractor(credit(7)).on_paper = False
     assert count_waiting() == before + 1
+
+
+def test_refusals_advise_checking_the_record_instead_of_choosing_again(works):
+    works.born(BUDGET, "works")
+    others = make_bid(works, 2), make_bid(works, 3)
+    handyman = replace(make_bid(works, 2, credit_code=""), kind="individual")
+    repeated = replace(handyman, bidder=replace(handyman.bidder, phone="0000-9"))
+    for bids, advice in (
+        ((make_bid(works, 1, 570_000), *others), "核对金额"),
+        ((make_bid(works, 1, 58_000), *others), "不是最低价"),
+        ((make_bid(works, 1),), "补上漏填的报价"),
+        ((make_bid(works, 1), handyman, repeated), "每家只填一项"),
+    ):
+        with pytest.raises(Refused) as refused:
+            record_bids(works, *bids)
+        assert advice in refused.value.refusal.next
