@@ -18,7 +18,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.notices import display
 from micro_projects.neighbourhood.service_requests import page_queries as service_request_page_queries
 from micro_projects.neighbourhood.service_requests.rules import STATES
-from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
+from micro_projects.proposals.proposal.status_labels import get_state_label
 from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.rounds import pages as round_pages
@@ -150,7 +150,7 @@ def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterat
         ServiceOption(
             proposal.title,
             f"/proposals/{proposal.code}",
-            f"{proposal.code} · {_(PROPOSAL_STATES[proposal.state])}",
+            f"{proposal.code} · {_(get_state_label(proposal.state, proposal.prior_review))}",
         )
         for proposal in proposals
         if proposal.author_id == resident.entry.person_id and proposal.state != "draft"

@@ -190,7 +190,9 @@ class PlanCycle(Form):
         """
         data = self[one.name].data
         if one.entry.unit in (TEXT, LINES):
-            lines = dict.fromkeys(line.strip() for line in (data or "").splitlines() if line.strip())
+            # Items pasted from a document end in punctuation, and pages add their own.
+            items = (line.strip().rstrip("；;。 ") for line in (data or "").splitlines())  # zh only
+            lines = dict.fromkeys(filter(None, items))
             return ("\n" if one.entry.unit == LINES else " ").join(lines)
         if one.entry.unit == SEVERAL:
             return " ".join(code for code in one.entry.words if code in (data or ()))

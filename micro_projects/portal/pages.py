@@ -38,6 +38,7 @@ from micro_projects.portal.place_names import translate_place_name
 from micro_projects.portal.progress import Progress, SuggestedAction, notice_line, progress, suggest_action
 from micro_projects.portal.search_pages import find_pages
 from micro_projects.proposals.listing.queries import counts_and_stopped
+from micro_projects.proposals.prior_review.queries import count_returned
 from micro_projects.proposals.proposal import outstanding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.status_labels import STEPS, state_names
@@ -444,15 +445,18 @@ def _list_role_holders(place: Place, now: datetime) -> list[tuple[str, list[str]
     ]
 
 
-def _count_proposals_by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
+def _count_proposals_by_state(cycle_id: int, resolve_by: str, has_review: bool) -> list[tuple[str, int]]:
     """Return (state label, count) for a cycle's proposals, counting urgent orders stopped by an objection
-    separately.
+    and proposals returned at prior review separately.
     """
     counts, stopped = counts_and_stopped(cycle_id)
     for state in stopped.values():
         counts[state] -= 1
+    returned = count_returned(cycle_id) if has_review else 0
+    counts["screened_out"] = counts.get("screened_out", 0) - returned
     lines = [(label, counts.get(state, 0)) for state, label in state_names(resolve_by).items()]
-    return [(_(label), count) for label, count in (*lines, (STEPS["proposal.stop"], len(stopped))) if count]
+    lines += [(STEPS["proposal.send_back"], returned), (STEPS["proposal.stop"], len(stopped))]
+    return [(_(label), count) for label, count in lines if count]
 
 
 def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[str, Any]:
@@ -492,7 +496,9 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
             if voting_round.cycle_id == current.cycle.id
         ],
         "states": _count_proposals_by_state(
-            current.cycle.id, ruleset.for_procedure(cycle_progress.simplified).resolve_by
+            current.cycle.id,
+            ruleset.for_procedure(cycle_progress.simplified).resolve_by,
+            bool(ruleset.prior_review_body),
         ),
         "state": _(CYCLE_STATES[current.cycle.state]),
         "pool": Money(ruleset.pool),

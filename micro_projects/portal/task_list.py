@@ -18,7 +18,7 @@ from micro_projects.portal.links import link
 from micro_projects.portal.place_names import translate_place_name
 from micro_projects.portal.progress import progress
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
-from micro_projects.proposals.proposal.status_labels import OF_ANY_CYCLE, STEPS, TONES
+from micro_projects.proposals.proposal.status_labels import STEPS, TONES, get_state_label
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
@@ -54,7 +54,7 @@ def build_page_context(who: Actor, now: datetime) -> dict[str, Any]:
             {
                 "title": proposal.title or _("未命名的草稿"),
                 "url": link("proposals.proposal", code=proposal.code),
-                "state": _(_STOPPED if stopped else OF_ANY_CYCLE[proposal.state]),
+                "state": _(_STOPPED if stopped else get_state_label(proposal.state, proposal.prior_review)),
                 "tone": "ended" if stopped else TONES.get(proposal.state, "ended"),
             }
             for proposal, stopped in proposal_page_queries.newest_and_stopped(who.id)

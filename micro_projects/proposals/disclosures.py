@@ -110,7 +110,7 @@ CODES = {
     "proposal.became": STATES,
     "proposal.was": STATES,
     "party": condition_rules.PARTIES,
-    "step": overdue_actions.STEPS | {"appeal": N_("初审申诉")},
+    "step": overdue_actions.STEPS | {"appeal": N_("提案人申诉")},
     "supplement": {
         "outgrown": N_("改走一般程序"),
         "readmitted": N_("申诉成立，重新列入"),

@@ -100,7 +100,7 @@ CODES = {
     "purpose": {
         "cycle.open": N_("启动年度工作"),
         "proposal.advance": N_("提案交付表决"),
-        "proposal.readmit": N_("恢复初审未通过的提案"),
+        "proposal.readmit": N_("经申诉恢复提案"),
         "proposal.ask_district": N_("提请区里复议"),
         "proposal.resolve": N_("逐项决议"),
         "result.adopt": N_("确认投票结果"),

@@ -112,9 +112,15 @@ def block(
                 )
             )
         else:
-            fact = format_fact(key, value, at)
+            fact = _format_return(facts) if key == "outcome" else None
+            fact = fact or format_fact(key, value, at)
             (prose if fact.kind == "prose" else lines).append((label(key, at), fact))
     return FactBlock(title, lines, prose, tables, inner, _get_versioned_proposal_code(facts))
+
+
+def _format_return(facts: Mapping[str, Any]) -> FormattedFact | None:
+    """Return the outcome of a proposal returned at prior review, whose state would read as a failed screening."""
+    return FormattedFact(_("前置审议退回")) if facts.get("ground") == "prior_review" else None
 
 
 def _get_versioned_proposal_code(facts: Mapping[str, Any]) -> str:
@@ -342,7 +348,7 @@ def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     return [
         FormattedFact(_("%(title)s（居委会提案）", title=title) if row.get("by_committee") else title),
         _format_cell("proposal", row.get("proposal")),
-        _format_cell("outcome", row.get("outcome")),
+        _format_return(row) or _format_cell("outcome", row.get("outcome")),
         FormattedFact(reason) if reason else None,
         FormattedFact(str(Money(amount)), "money") if type(amount) is int else None,
         _format_vote_counts(row.get("vote")),

@@ -17,7 +17,7 @@ from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.extensions import db
 from micro_projects.proposals.prior_review import rules
 from micro_projects.proposals.prior_review.models import PriorReview
-from micro_projects.proposals.proposal.models import Proposal, Screening
+from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.rules import window_last
 
 IS_PENDING = (Proposal.prior_review == inline_literal("pending")) & Proposal.state.in_(rules.SCREENED)
@@ -70,12 +70,13 @@ def _load_waits(now: datetime, *conditions: ColumnElement[bool]) -> dict[Cycle, 
 
 
 def list_reviews(cycle_id: int, *conditions: ColumnElement[bool]) -> Sequence[Row[*tuple[Any, ...]]]:
-    """Return a batch's reviewed proposals, each with `held_on` and its redacted `reason`."""
+    """Return a batch's reviewed proposals, each with `held_on`, `readmitted` and its redacted `reason`."""
     reason = redact_column(PriorReview.reason, "cycle", cycle_id, RECORD_KIND, "said", at=PriorReview.at)
     query = (
-        select(Proposal, PriorReview.held_on, reason.label("reason"))
+        select(Proposal, PriorReview.held_on, ScreeningAppeal.readmitted, reason.label("reason"))
         .join_from(Proposal, PriorReview, PriorReview.proposal_id == Proposal.id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
         .where(SubjectRow.cycle_id == cycle_id, *conditions)
     )
     return db.session.execute(query.order_by(Proposal.number)).all()
@@ -86,6 +87,11 @@ def find_review(proposal: Proposal) -> Row[*tuple[Any, ...]] | None:
     if proposal.prior_review not in rules.RESULTS or proposal.cycle_id is None:
         return None
     return list_reviews(proposal.cycle_id, Proposal.id == proposal.id)[0]
+
+
+def count_returned(cycle_id: int) -> int:
+    """Count a batch's proposals that were returned and not readmitted."""
+    return len(list_reviews(cycle_id, Proposal.state == "screened_out", Proposal.prior_review == "returned"))
 
 
 def list_records(cycle_id: int) -> Sequence[Row[str, int]]:

@@ -55,6 +55,10 @@ D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对通过初审的任何一件或对程序，都可以提出异议。"
 )
+D1_REVIEWED = N_(
+    "提议公开：%(year)d年度共收到%(submitted)d件提案，经初审和%(body)s审议，%(passed)d件在公示期满后进入商议。"
+    "公示期内，对进入商议的任何一件或对程序，都可以提出异议；被退回的，提案人可以向议事会申诉。"
+)
 D1_SIMPLIFIED = N_(
     "提议公开：通过初审的提案中有%(passed)d件走简易程序，公示期满后进入商议。公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
@@ -101,7 +105,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
         "D1",
         cycle.subject,
         [proposal.ref for proposal in passed if proposal not in separate],
-        build_message(D1_TEXT, year=cycle.year, submitted=len(received), passed=len(passed)),
+        _build_headline(cycle, received, len(passed)),
         now,
         facts={"proposals": [facts[proposal] for proposal in received if proposal not in separate]},
         simplified=all_small,
@@ -118,6 +122,14 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
             simplified=True,
         )
     return notice
+
+
+def _build_headline(cycle: Cycle, received: Sequence[Proposal], passed: int) -> Sentence:
+    """Build the headline of D1, naming the body if there was a prior review."""
+    figures = {"year": cycle.year, "submitted": len(received), "passed": passed}
+    if any(proposal.prior_review in RESULTS for proposal in received):
+        return build_message(D1_REVIEWED, body=cycle.pack.prior_review_body, **figures)
+    return build_message(D1_TEXT, **figures)
 
 
 def _build_proposal_facts(
@@ -148,7 +160,7 @@ def _build_local_facts(proposal: Proposal, screening: Screening | None) -> dict[
     if screening and screening.ground:
         if item := list_local_grounds(queries.cycle_of(proposal).pack).get(screening.ground):
             facts |= {"ground": "local", "ground_text": item}
-    elif proposal.prior_review == "returned":
+    elif (proposal.state, proposal.prior_review) == ("screened_out", "returned"):
         facts |= {"ground": "prior_review", "reason": None}  # published once, so one redaction is enough
     return facts
 

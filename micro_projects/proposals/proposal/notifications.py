@@ -26,7 +26,7 @@ TELL_OF_RETURN = N_(
     "提案《%(title)s》在前置审议中被退回，提案人收不到消息。请告诉本人：提议公开期满以前可以申诉一次，窗口可以代办。"
 )
 READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，并补充公示。")
-NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，初审结果维持。")
+NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，维持原结果。")
 BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
 AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改后会补充公示。")
 AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本；修改后重新征求意见，才能再由议事会表决。")
@@ -35,15 +35,15 @@ UPHELD_CARRIED = N_(
     "对提案《%(title)s》的异议成立。它已经带到下一批（%(code)s），原来这一件不用再修改，也不重新表决。"
 )
 APPEALED = N_(
-    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+    "您对提案《%(title)s》的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
     "扣除回避后议事会应到不足五人的，由街道代为决定。"
 )
 APPEAL_PASSED_ON = N_(
-    "您对提案《%(title)s》初审的申诉，因议事会扣除回避后应到不足五人，改由街道在%(until)s前代为决定。"
+    "您对提案《%(title)s》的申诉，因议事会扣除回避后应到不足五人，改由街道在%(until)s前代为决定。"
 )
-APPEAL_COMES = N_("提案《%(title)s》的提案人对初审提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
-APPEAL_WAITS = N_("对提案《%(title)s》初审的申诉还没有决定，期限到%(until)s为止，请尽快召集会议。")
-APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（期限%(until)s），已经公开。")
+APPEAL_COMES = N_("提案《%(title)s》的提案人提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
+APPEAL_WAITS = N_("对提案《%(title)s》的申诉还没有决定，期限到%(until)s为止，请尽快召集会议。")
+APPEAL_LATE = N_("对提案《%(title)s》的申诉逾期没有决定（期限%(until)s），已经公开。")
 TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得以前不能列入投票。")
 APPROVED = N_("提案《%(title)s》已由街道审定立项，接下来进入实施。")
 APPROVED_BY_DISTRICT = N_("提案《%(title)s》已由区里审定立项，接下来进入实施。")

@@ -135,7 +135,7 @@ APPEAL_USED = Refusal(
 APPEAL_OVER = Refusal(
     "appeal_over",
     N_("申诉期已在%(until)s结束。"),
-    N_("初审结果已经生效；可以在下一批修改后重新提出。"),
+    N_("原结果已经生效；可以在下一批修改后重新提出。"),
 )
 TEXT_CHANGED = Refusal(
     "text_changed",

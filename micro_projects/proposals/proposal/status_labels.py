@@ -186,6 +186,12 @@ OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
 """State labels for lists that span cycles, neutral about who decides."""
 
 
+def get_state_label(state: str, prior_review: str | None) -> str:
+    """Return a proposal's label in a list that spans cycles, telling a return from a failed screening."""
+    returned = (state, prior_review) == ("screened_out", "returned")
+    return STEPS["proposal.send_back"] if returned else OF_ANY_CYCLE[state]
+
+
 def get_list_labels(pack: Ruleset) -> dict[str, str]:
     """Return the state labels for a cycle's lists: neutral ones if its two procedures are decided differently."""
     mixed = pack.procedure == "simplified" and pack.simplified_resolve_by != pack.resolve_by

@@ -33,7 +33,12 @@ from micro_projects.web.forms import ValidationError
 class ProposalForm(DraftForm):
     """Everything about a proposal on one page. `x` and `y` are a point in the map drawing."""
 
-    by_committee = BooleanField(_l("以居委会的名义提出"), description=_l("公开标明“居委会提案”，不用附议。"))
+    by_committee = BooleanField(
+        _l("以居委会的名义提出"),
+        description=_l(
+            "公开标明“居委会提案”，不用附议。执笔人按提案人回避，以后不能经办这个项目的报销、签约、验收和付款。"
+        ),
+    )
     photos = PhotosField(_l("照片"), limit=photo_rules.MOST)
     grid = SelectField(_l("在哪个网格"), choices=[], default="")
     x = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())

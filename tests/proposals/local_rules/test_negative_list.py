@@ -28,7 +28,7 @@ def test_own_ground_is_offered_enforced_and_published_as_text(batch):
 
 def test_text_rules_survive_the_preview_of_the_plan(app, inside):
     moderator = Person(app, "moderator")
-    typed = {"negative_list": "旅游\r\n发放现金", "prior_review_body": "社区党委"}
+    typed = {"negative_list": "旅游；\r\n\r\n发放现金。", "prior_review_body": "社区党委"}
     preview = moderator.send(moderator.open("/c/FT-LH/cycles/new"), preview="1", **typed)
     moderator.send(preview, confirm="1")
     ruleset = cycle_queries.cycle("FT-LH", 2026).pack

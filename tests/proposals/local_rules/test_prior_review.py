@@ -143,3 +143,22 @@ def test_the_demo_records_a_waiting_review(batch, app, clock):
         Context().run(task.run)  # outside the test's application context
     db.session.expire_all()
     assert tea.prior_review == "forwarded"
+
+
+def test_returned_proposal_is_not_described_as_failing_screening(batch):
+    tea = batch.review()
+    batch.close_window()
+    batch.record_review(tea)
+    notice = "/notices/FT-LH-2026-D1"
+    assert "经初审和社区党委审议，0件" in batch.read("resident01", notice)
+    for url in (notice, "/desk", "/c/FT-LH/2026"):
+        page = batch.read("resident01", url)
+        assert "前置审议退回" in page, url
+        assert "初审未通过" not in page, url
+    batch.send("resident01", f"/proposals/{tea.code}/appeal", text="茶话会与管网无关。")
+    assert "》的申诉已收到" in batch.read("resident01", "/letters")
+    assert "的提案人提出申诉" in batch.read("moderator", "/letters")
+    assert "申诉成立" not in batch.read("resident01", PAGE)
+    batch.carry_all()
+    assert "申诉成立" in batch.read("resident01", PAGE)
+    assert "前置审议退回" not in batch.read("resident01", f"/notices/{latest_notice(tea, 'D1').code}")

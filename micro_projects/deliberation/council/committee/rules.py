@@ -29,7 +29,7 @@ assert COMMITTEE.states == set(COMMITTEE_STATES)
 SET, REPORT = "committee.set", "committee.report"
 """Purposes of the motions that establish a committee and that receive its report."""
 MAY = {
-    "proposal.readmit": N_("恢复初审未通过的提案"),
+    "proposal.readmit": N_("经申诉恢复提案"),
     "proposal.ask_district": N_("提请区里复议"),
     "project.vary": N_("项目变更"),
     "project.terminate": N_("终止项目"),
