@@ -112,3 +112,9 @@ def test_the_first_revision_renders_as_it_was_published():
         hashlib.sha256(first + render_sample()).hexdigest()
         == "9fdca007a32e824c3f7aa5bd31e1b32e00373b3828cc7ad6313b362d237085e5"
     )
+
+
+def test_labels_of_released_revisions_are_unchanged():
+    released = json.dumps(load_revisions()[:3], sort_keys=True).encode()
+    expected = "9c82fc76a7e9960f594e85a35ad9b21875aa2b4a59dc0b019abc5f9d4a360732"
+    assert hashlib.sha256(released).hexdigest() == expected
