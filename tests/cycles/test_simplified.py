@@ -39,7 +39,15 @@ def lasts(notice, days):
 
 
 def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
-    added = {entry.name for entry in SIMPLIFIED.entries}
+    added = {entry.name for entry in SIMPLIFIED.entries} | {
+        "committee_proposals",
+        "evaluation_by_roll",
+        "negative_list",
+        "posting_photo_optional",
+        "prior_review_body",
+        "skip_repeated_notice",
+        "supervisor_panel",
+    }
     stored = canonical.dump({name: value for name, value in asdict(Ruleset()).items() if name not in added})
     ruleset = Ruleset.thawed(stored)
     assert ruleset.frozen() == stored

@@ -11,7 +11,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 
-from .conftest import hold
+from .conftest import grant_roles
 
 
 @pytest.fixture
@@ -22,7 +22,7 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
 
 def test_counsel_can_give_only_legality_opinion_under_own_name(story: Story, founded: Founded) -> None:
     proposal = story.deliberating()
-    hold("moderator2", "counsel", place=founded.community)
+    grant_roles("moderator2", "counsel", place=founded.community)
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/opinion"
     assert "给出专业意见" in visits.sees("moderator2", "/desk")
     assert "意见出具人" not in visits.sees("moderator2", f"{page}/legality")
