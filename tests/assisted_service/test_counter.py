@@ -34,7 +34,7 @@ from support.founded import PASSWORD
 from support.statements import record_statements
 from support.walker import FormClient
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 COUNTER = "/c/FT-LH/counter"
 
@@ -61,6 +61,7 @@ def nth_resident(n):
     return entry, people_queries.secret(entry.person_id, "name")
 
 
+@pytest.mark.fast
 def test_search_input_is_classified_by_format():
     letter, slip = base32.generate_code(18), base32.generate_code(12)
     assert rules.classify_input(f"https://x.cn/vote#{base32.grouped(letter, 3)}").kind == "letter"
@@ -74,32 +75,38 @@ def test_search_input_is_classified_by_format():
     assert rules.names("杨军\r\n\n  李四 ；王五、赵六") == ["杨军", "李四", "王五", "赵六"]
 
 
+@pytest.mark.fast
 @pytest.mark.parametrize("community", ["FTF-LH", "FT2-LH", "FT2-LH2", "NS-SZDXCXLH", "NS-SZDXCXLHKJYQ"])
 def test_printed_code_is_recognized_for_any_community_code(community):
     for code in (f"{community}-2026-{n:03d}" for n in range(1, 200)):
         assert rules.classify_input(code) == Scanned("subject", code)
 
 
+@pytest.mark.fast
 @pytest.mark.parametrize("typed", ["FT-LH-2026-D2.2", "ｆｔ－ｌｈ－２０２６－Ｄ２．２"])
 def test_second_notice_code_is_recognized_from_any_keyboard(typed):
     assert rules.classify_input(typed) == Scanned("subject", "FT-LH-2026-D2.2")
 
 
+@pytest.mark.fast
 @pytest.mark.parametrize("code", ["FT-LH-M7", "FT-LH-I1", "FT2-LH2-V12", "FT-LH-A2026-1"])
 def test_code_without_year_is_recognized(code):
     assert rules.classify_input(code.lower()) == Scanned("subject", code)
 
 
+@pytest.mark.fast
 def test_slip_code_ending_in_digits_is_recognized_as_slip():
     typed = [f"ABCD-EFG{m}-M{n}" for m in range(10) for n in range(100, 1000)]
     slips = [code for code in typed if base32.is_valid_code(base32.normalize_code(code), 12)]
     assert {rules.classify_input(code).kind for code in slips} == {"slip"}
 
 
+@pytest.mark.fast
 def test_slip_code_ending_in_year_is_recognized_as_slip():
     assert rules.classify_input("ABCD-EFG5-2029") == Scanned("slip", "ABCDEFG52029")
 
 
+@pytest.mark.fast
 def test_worker_finds_resident_and_seconds_on_their_behalf(client, story):
     sign_in(client)
     assert client.get("/counter").headers["Location"] == COUNTER

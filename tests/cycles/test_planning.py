@@ -112,6 +112,7 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
     assert "FT-LH-2026-C1" in client.get("/").get_data(as_text=True)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("changed", "said"),
     [

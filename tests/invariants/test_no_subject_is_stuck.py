@@ -338,6 +338,7 @@ def _find_reachable_states(state: str, onward: dict[str, set[str]]) -> set[str]:
     return found
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", sorted(MACHINES_BY_KIND))
 def test_each_transition_has_action_permitted_to_its_roles(app: Flask, kind: str) -> None:
     machine = MACHINES_BY_KIND[kind]

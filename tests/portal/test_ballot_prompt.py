@@ -52,6 +52,7 @@ def test_home_page_links_ballot_only_for_residents_on_frozen_roll(visits):
     assert [BALLOT in page for page in home_pages(visits, "resident05")] == [True, True]
 
 
+@pytest.mark.integration
 def test_home_page_does_not_invite_resident_to_vote_in_other_community(visits):
     register_resident(visits, "worker9", OTHER)
     assert ["投票选您想先办的项目" in page for page in home_pages(visits, "xiulan")] == [False, False]

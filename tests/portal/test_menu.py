@@ -51,6 +51,7 @@ def test_disabled_features_are_hidden_from_menu(app, client):
     assert not {"随手拍", "邻里调解"} & read_menu(client).keys()
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("login", "expected"),
     [

@@ -66,6 +66,7 @@ def completed_stages(page):
     return re.findall(r'<span class="hidden">(\w+)（已完成）', page)
 
 
+@pytest.mark.integration
 def test_cycle_ended_without_proposals_shows_only_proposal_stages_done(inside, clock, founded, client):
     story = VotingScenario(inside, clock, founded)
     story.open_cycle()

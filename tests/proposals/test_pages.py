@@ -262,6 +262,7 @@ def test_seconding_is_refused_from_exact_deadline(story: Story, client: Client) 
     assert "24:00" in late.text
 
 
+@pytest.mark.integration
 def test_selected_proposal_page_stays_within_query_budget(story: Story, client: Client) -> None:
     address = f"/proposals/{story.selected().code}"
     client.get(address)

@@ -17,7 +17,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 @pytest.fixture
@@ -33,6 +33,7 @@ def visits(story):
     return Visits(story.app, story.clock)
 
 
+@pytest.mark.fast
 @pytest.mark.each_database
 def test_late_proposal_is_public_in_pool_and_joins_next_batch(story, visits):
     form = visits.browser("resident01").get("/c/FT-LH/propose").location

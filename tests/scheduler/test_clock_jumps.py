@@ -123,6 +123,7 @@ def test_operator_can_confirm_clock_after_jump(machine: Flask, founded: Founded,
     assert "notice.release" in [row.act for row in history(cycle.ref)]
 
 
+@pytest.mark.integration
 @pytest.mark.skipif(is_synchronised(), reason="this machine's clock is believed: it has a time server")
 def test_command_reports_clock_jump_and_accepts_confirmation(
     environment: dict[str, str], home: Path, monkeypatch: pytest.MonkeyPatch
@@ -166,6 +167,7 @@ def test_time_server_is_trusted_and_small_drift_ignored(tmp_path: Path) -> None:
     assert ClockJumpDetector(tmp_path / "clock", lambda: False).leapt(at + MOST / 2) is None
 
 
+@pytest.mark.integration
 def test_deliberately_moved_clock_skips_jump_detection(settings: Settings) -> None:
     assert "steady" not in create_app(settings, ManualClock(MONDAY)).extensions
     assert "steady" not in create_app(replace(settings, clock="+40d")).extensions

@@ -46,6 +46,7 @@ def test_missed_job_runs_once_and_records_due_and_done_times(inside, founded, cl
     assert released[0].person_id is None
 
 
+@pytest.mark.integration
 def test_tick_command_runs_jobs_until_given_time(inside, founded, clock, environment):
     def until(typed: str, **more: str) -> tuple[int, list[datetime]]:
         result = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)

@@ -41,6 +41,7 @@ def served_at(app: Flask, settings: Settings, clock: ManualClock, address: str) 
     return create_app(replace(settings, base_url=configured.base_url), clock)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("address", [CHINESE, "http://[::1]:8000", "https://Projects.Example.cn"])
 def test_only_configured_host_is_served(
     app: Flask, settings: Settings, clock: ManualClock, address: str
@@ -83,6 +84,7 @@ def test_base_url_with_anything_after_host_is_refused(tmp_path: object, more: st
         from_environment(environment)
 
 
+@pytest.mark.integration
 @pytest.mark.founded
 @pytest.mark.parametrize(("proxies", "scheme"), [(1, "https"), (2, "https"), (2, "https, http")])
 def test_forwarded_https_is_trusted_whether_proxies_replace_or_append(

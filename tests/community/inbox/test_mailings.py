@@ -91,6 +91,7 @@ def test_rolled_back_action_notifies_nobody(inside, everybody):
     assert recipients_and_variant_count()[0] == []
 
 
+@pytest.mark.integration
 def test_downgrade_preserves_pending_notifications(inside, everybody, database_url):
     with begin_write() as now:
         write(everybody[1:], now)

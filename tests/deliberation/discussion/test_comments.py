@@ -23,7 +23,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refused(code: str, action: Callable[[datetime], object]) -> None:
@@ -50,6 +50,7 @@ def token_of(comment: Comment) -> str:
     return next(shown_comment.token for shown_comment in every if shown_comment.comment.id == comment.id)
 
 
+@pytest.mark.fast
 def test_comment_needs_resident_deliberating_proposal_and_valid_input(story: Story) -> None:
     early = story.screened()
     draft = story.draft(who="resident02")

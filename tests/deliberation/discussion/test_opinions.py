@@ -38,7 +38,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def sign_in(client: Client, login: str) -> None:
@@ -57,6 +57,7 @@ def codes(kind: str) -> list[str | None]:
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
 
+@pytest.mark.fast
 def test_price_is_sum_of_items() -> None:
     typed = "不锈钢扶手，米，12.5，380\n安装\t项\t1\t1200.50\n\n垃圾清运, 车, 2, 99.99"
     items, wrong = deliberation.read_items(typed)
@@ -86,6 +87,7 @@ def test_price_is_sum_of_items() -> None:
         assert deliberation.read_items(f"对，项，1，1\n{line}")[1] == [2], line
 
 
+@pytest.mark.fast
 def test_opinions_combine_into_overall_verdict() -> None:
     price, assess = Money(5), opinion_rules.assessed
     assert assess(1, None, None, quoted=False) is None
@@ -97,6 +99,7 @@ def test_opinions_combine_into_overall_verdict() -> None:
     assert infeasible.price is None
 
 
+@pytest.mark.fast
 def test_each_opinion_kind_is_validated(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")

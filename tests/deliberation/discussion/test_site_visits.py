@@ -32,7 +32,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 SOON = timedelta(days=2)
 
 
@@ -52,6 +52,7 @@ def count_notifications(person: int, msgid: str) -> int:
     return db.session.scalar(query) or 0
 
 
+@pytest.mark.fast
 def test_site_visit_status_follows_dates_report_and_cancellation() -> None:
     at = datetime.fromisoformat("2026-03-10T09:00+08:00")
     due, instant = at + timedelta(days=5), timedelta(seconds=1)
@@ -63,6 +64,7 @@ def test_site_visit_status_follows_dates_report_and_cancellation() -> None:
     assert rules.days_over(due, due + instant) == 1
 
 
+@pytest.mark.fast
 def test_planning_joining_and_cancelling_site_visit_check_permissions(story: Story) -> None:
     proposal = story.deliberating()
     for who in ("resident05", "district"):

@@ -32,7 +32,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 BAD = "他家电话82000000，大家去骂他。"
 
 
@@ -80,6 +80,7 @@ def disclosed(kind: str) -> list[str]:
     return every
 
 
+@pytest.mark.fast
 def test_hourly_limit_uses_rolling_window() -> None:
     now = datetime.fromisoformat("2026-03-10T09:00+08:00")
     three = [now - timedelta(minutes=m) for m in (1, 30, 59)]
@@ -88,6 +89,7 @@ def test_hourly_limit_uses_rolling_window() -> None:
     assert rules.next_allowed_time([*three[:2], now - timedelta(minutes=60)], 3, now) is None
 
 
+@pytest.mark.fast
 def test_review_goes_to_first_uninvolved_office() -> None:
     holders = {"moderator": {1}, "affairs": {2}, "officer": {3, 4}, "district": {5}}
     assert rules.choose_deciding_role(holders, ()) == "moderator"
@@ -97,6 +99,7 @@ def test_review_goes_to_first_uninvolved_office() -> None:
     assert rules.choose_deciding_role({"officer": {3}}, {3}) == "district"
 
 
+@pytest.mark.fast
 def test_invalid_duplicate_and_own_content_reports_are_refused(story: Story) -> None:
     contribution = post_comment(story, story.deliberating())
     author, other = story.as_("resident05"), story.as_("resident08")
@@ -456,6 +459,7 @@ def test_database_enforces_review_rules(story: Story) -> None:
     db.session.execute(sa.text(f"UPDATE words_review SET state_since = state_since WHERE id = {review.id}"))
 
 
+@pytest.mark.fast
 def test_months_use_local_time_zone() -> None:
     assert moderation_actions.month_of(datetime.fromisoformat("2026-03-31T23:59+08:00")) == "2026-03"
     assert moderation_actions.month_of(datetime.fromisoformat("2026-03-31T16:00+00:00")) == "2026-04"

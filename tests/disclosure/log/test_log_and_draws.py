@@ -366,6 +366,7 @@ def test_draw_page_accepts_seed_and_reproduces_draw(story, client):
     assert client.post(f"{url}/number", data={"number": "06"}).status_code == 409
 
 
+@pytest.mark.integration
 def test_downgrade_preserves_large_draw_candidates(story, database_url):
     with begin_write() as now:
         prepared = random_draws.prepare(

@@ -102,6 +102,7 @@ FACTS = st.recursive(
 )
 
 
+@pytest.mark.integration
 @given(st.dictionaries(KEYS, FACTS, max_size=5))
 def test_arbitrary_facts_render_without_error(facts):
     from flask import Flask

@@ -37,7 +37,7 @@ from micro_projects.web.transactions import begin_write
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refused(code: str, action: Callable[[Any], Any]) -> None:
@@ -58,6 +58,7 @@ def waits(works: Works) -> set[tuple[str, str]]:
 # -- the list -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 @pytest.mark.parametrize("kind", ["service", "goods", "works"])
 def test_checklist_starts_with_milestones_and_includes_accessibility(kind: str) -> None:
     listed = acceptance_rules.build_checklist(kind, ["第1步", "第2步"])
@@ -72,6 +73,7 @@ def test_checklist_starts_with_milestones_and_includes_accessibility(kind: str) 
     assert acceptance_rules.checklist_status(["passed", "not_applicable"]) == "good"
 
 
+@pytest.mark.fast
 def test_only_failed_items_are_reinspected_each_with_own_deadline(works: Works) -> None:
     advance_to_acceptance(works).looked_at(1, 4)
     assert works.project.state == "acceptance"  # two items were not looked at yet

@@ -21,9 +21,10 @@ from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
 
 
+@pytest.mark.fast
 def test_order_total_equals_released_payments_less_retention(bank: Bank) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1)
     order = bank.ordered(1, 2)

@@ -27,7 +27,7 @@ from support.statements import record_statements
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
 OPENING = Money.yuan(2_000_000)
 ADVANCE = Money.yuan(-4_000)
 
@@ -48,6 +48,7 @@ def decide_latest_line(bank: Bank, choice: str, reason: str = "看过回单") ->
     bank.confirm_explanations()
 
 
+@pytest.mark.fast
 def test_line_with_payment_code_is_matched_automatically(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text=f"转账 {bank.code}-P1")], OPENING))

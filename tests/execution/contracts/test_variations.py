@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def start_works_project(works: Works) -> Works:
@@ -36,6 +36,7 @@ def states(works: Works) -> list[str]:
     return [variation.state for variation in queries.variations(works.project.id)]
 
 
+@pytest.mark.fast
 def test_variation_above_reserve_cannot_be_proposed(works: Works, pages: ProjectPages) -> None:
     start_works_project(works.registered())
     assert "只剩¥100,000.00可以用" in pages.vary(100_001, status=422)
@@ -44,6 +45,7 @@ def test_variation_above_reserve_cannot_be_proposed(works: Works, pages: Project
         rescope_actions.rescope(works.as_("officer"), works.project, Money.yuan(100_001), False, "太贵", now)
 
 
+@pytest.mark.fast
 @pytest.mark.each_database
 def test_variation_on_notice_earmarks_its_share_of_reserve(works: Works, pages: ProjectPages) -> None:
     first = start_works_project(works.registered()).code

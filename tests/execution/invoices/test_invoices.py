@@ -81,6 +81,7 @@ def test_non_invoice_file_is_rejected_cheaply(body: bytes) -> None:
         read(body)
 
 
+@pytest.mark.integration
 def test_zip_bomb_is_rejected_cheaply() -> None:
     bomb = invoices.zip_files({"a.xml": b"<a>" + b" " * (60 * LARGEST_PART) + b"</a>"})
     test_non_invoice_file_is_rejected_cheaply(bomb)

@@ -23,7 +23,7 @@ from support.people import People
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
@@ -38,6 +38,7 @@ def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
     return buffer.getvalue()
 
 
+@pytest.mark.fast
 def test_exif_time_and_location_are_read() -> None:
     metadata = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
     assert metadata.taken_at is not None
@@ -54,6 +55,7 @@ def upload_evidence(
     people.post(f"{base}/files", file=(BytesIO(body), name, kind), alt=f"{name}：现场", **more)
 
 
+@pytest.mark.fast
 def test_uploaded_evidence_becomes_public_when_milestone_is_submitted(works: Works, client: Client) -> None:
     works.to_execution()
     people, base = People(client), f"/projects/{works.code}/milestones/1"

@@ -31,7 +31,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
 
 
 def refused(code: str, action: Callable[[Any], Any]) -> str:
@@ -71,6 +71,7 @@ def release_payment(works: Works, now: Any, number: int, login: str = "finance")
 # -- conditions -----------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_unverified_request_cannot_be_released(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     assert list_unmet_conditions(works, number) == ["还没有由监督员或社区工作者核对。"]
@@ -79,6 +80,7 @@ def test_unverified_request_cannot_be_released(works: Works) -> None:
     assert list_unmet_conditions(works, number) == []
 
 
+@pytest.mark.fast
 def test_finding_with_payment_hold_blocks_release(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     verify_payment(works, number)
@@ -91,6 +93,7 @@ def test_finding_with_payment_hold_blocks_release(works: Works) -> None:
     assert refused("payment_blocked", lambda now: release_payment(works, now, number)) == held
 
 
+@pytest.mark.fast
 def test_verifier_cannot_release_same_payment(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     with begin_write() as now:
@@ -106,6 +109,7 @@ def test_verifier_cannot_release_same_payment(works: Works) -> None:
     refused("own_work", lambda now: release_payment(works, now, number, "worker1"))
 
 
+@pytest.mark.fast
 def test_conflicted_officer_cannot_release_payment(works: Works) -> None:
     works.born().registered()
     with begin_write() as now:

@@ -100,6 +100,7 @@ def test_one_form_records_the_bidders_and_posts_a_notice_marked_as_not_sealed(wo
     assert findings() == []
 
 
+@pytest.mark.integration
 def test_invalid_record_is_refused_and_stores_nothing(works):
     works.born(BUDGET, "works").registered(1)
     first, second, third = (make_bid(works, number) for number in (1, 2, 3))

@@ -27,7 +27,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refused(code: str, action: Callable[[Any], Any]) -> None:
@@ -45,6 +45,7 @@ def penalty(works: Works) -> settlement_queries.Penalty:
 # -- delay ------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_delay_penalty_is_computed_and_capped() -> None:
     first, last = date(2026, 5, 1), date(2026, 5, 8)
     assert Delay(first, last, date(2026, 5, 18), True).days == 10
@@ -54,6 +55,7 @@ def test_delay_penalty_is_computed_and_capped() -> None:
     assert settlement_rules.compute_penalty_holdback(Money.yuan(16_000), 0, 500) == Money(0)
 
 
+@pytest.mark.fast
 def test_completion_date_is_that_of_passing_submission() -> None:
     earlier, later = (datetime(2026, 5, day, tzinfo=UTC) for day in (1, 9))
     assert settlement_rules.find_completion_time([]) is None
@@ -70,6 +72,7 @@ def test_completion_date_is_that_of_passing_submission() -> None:
     )
 
 
+@pytest.mark.fast
 def test_days_late_exclude_extensions_and_suspensions(works: Works) -> None:
     works.to_execution()
     works.pass_days(30)
@@ -107,6 +110,7 @@ def accept_ten_days_late(works: Works) -> Works:
     return works.verified(2).accepted()
 
 
+@pytest.mark.fast
 def test_final_payment_waits_for_acceptance_and_is_reduced_by_penalty(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     works.pass_days(70)

@@ -37,7 +37,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def sign_in(client: Client, login: str) -> None:
@@ -60,6 +60,7 @@ def condition_states(proposal: Proposal) -> dict[str, str]:
     return {line.kind: line.state for line in condition_queries.load_conditions([proposal])[proposal.id]}
 
 
+@pytest.mark.fast
 def test_recording_consent_or_maintainer_requires_complete_details_and_staff_role(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")

@@ -32,7 +32,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def try_correction(story: Story, proposal: Proposal, login: str = "resident01", **changes: object) -> str:
@@ -44,6 +44,7 @@ def try_correction(story: Story, proposal: Proposal, login: str = "resident01", 
     return queries.by_id(proposal.id).title
 
 
+@pytest.mark.fast
 def test_author_can_change_any_field_before_first_supporter(story: Story) -> None:
     proposal = story.submitted()
     assert try_correction(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "完全另一件事"
@@ -76,6 +77,7 @@ def test_typo_fix_limit_applies_to_cumulative_changes(story: Story) -> None:
     assert try_correction(story, proposal, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
 
 
+@pytest.mark.fast
 def test_single_insertion_counts_as_typo_fix_but_long_one_does_not() -> None:
     assert rules.is_typo_fix(TEXT, replace(TEXT, wish=f"{TEXT.wish[:3]}，{TEXT.wish[3:]}"))
     assert not rules.is_typo_fix(TEXT, replace(TEXT, wish="再" * rules.MOST + "装" + TEXT.wish))

@@ -309,6 +309,7 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("wrong", WRONG)
 def test_each_tampered_fact_fails_expected_checks(ask: Ask, wrong: str) -> None:
     key, edit, expected = WRONG[wrong]

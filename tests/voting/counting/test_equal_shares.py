@@ -175,6 +175,7 @@ def test_zero_points_give_no_support_and_duplicate_choices_count_once() -> None:
     assert count(twice, Rule("mes"), Ties("cost")).winners == ("a",)
 
 
+@pytest.mark.integration
 def test_results_are_identical_without_numpy() -> None:
     """A stranger's Python counts in plain fractions, and gets the same to the last digit."""
     script = (

@@ -22,6 +22,7 @@ from support.founded import PASSWORD
 from support.providers import serve
 
 pytestmark = [
+    pytest.mark.integration,
     pytest.mark.founded,
     pytest.mark.filterwarnings(
         "ignore::DeprecationWarning"
@@ -70,6 +71,7 @@ def authorize_at_provider(client, sub, start="/sign-in/city"):
     return f"{parts.path}?{parts.query}"
 
 
+@pytest.mark.fast
 def test_sso_matches_same_person_by_id_number_on_each_sign_in(client, app, resident):
     assert "/sign-in/city" in client.get("/sign-in").text
     answer = client.get(authorize_at_provider(client, "zaice", "/sign-in/city?next=/roll"))

@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 from support.statements import SIGNED_IN, record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 CONFIRM = "核对无误，确认"
 
@@ -59,6 +59,7 @@ def run_checks():
     return [finding for check in integrity.CHECKS for finding in check()]
 
 
+@pytest.mark.fast
 @pytest.mark.each_database
 def test_record_takes_effect_on_confirmation_with_real_times(council, waiting):
     hold_on_paper(council, "楼道照明", "停车")
@@ -191,7 +192,6 @@ def test_pages_stay_within_the_query_budget(council, waiting):
         assert len(statements) <= SIGNED_IN
 
 
-@pytest.mark.integration
 def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
     _, proposal = resolving.priced_proposal(council)
     findings = run_checks()  # the builder opens the cycle without a session

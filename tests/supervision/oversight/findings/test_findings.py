@@ -17,7 +17,7 @@ from micro_projects.supervision.oversight.findings import actions, queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refusal_code(action, *args) -> str:
@@ -40,6 +40,7 @@ def drawn(works: SupervisionScenario) -> SupervisionScenario:
     return works.drawn()
 
 
+@pytest.mark.fast
 def test_finding_is_answered_reviewed_and_closed(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     assert finding.code == f"{drawn.code}-F1"

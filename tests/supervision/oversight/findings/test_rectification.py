@@ -15,7 +15,7 @@ from micro_projects.supervision.oversight.findings import queries
 from support.notifications import count_notifications
 from support.statements import record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 @pytest.fixture
@@ -34,6 +34,7 @@ def list_task_holders(visits, url):
     return {login for login in logins if f'href="{url}"' in visits.opens(login, "/desk").html}
 
 
+@pytest.mark.fast
 @pytest.mark.each_database
 def test_each_addressee_answers_before_the_review(works, visits):
     url = raise_finding(works, visits, office="worker", others="finance", amount="1,200.50")

@@ -24,7 +24,7 @@ from micro_projects.supervision.oversight.supervisors import seat_actions, super
 from micro_projects.web.transactions import begin_write
 from support.task_lists import find_task_lines
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refusal_code(action, *args) -> str:
@@ -37,6 +37,7 @@ def disclosed_kinds(works: SupervisionScenario) -> list[str]:
     return [entry.kind for entry in log_queries.entries_of(works.project.ref)]
 
 
+@pytest.mark.fast
 def test_funded_project_opens_call_for_supervisors_and_subscribes_author(works: SupervisionScenario) -> None:
     works.born()
     call = queries.supervision(works.project.id)
@@ -45,6 +46,7 @@ def test_funded_project_opens_call_for_supervisors_and_subscribes_author(works: 
     assert works.person("resident01") in inbox_queries.followers(works.project.id)
 
 
+@pytest.mark.fast
 def test_draw_seats_two_supervisors_with_reserves_and_is_reproducible(works: SupervisionScenario) -> None:
     works.drawn()
     assert len(works.seated()) == rules.SEATS
