@@ -13,8 +13,8 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import ZONE
 
 LETTERS = 2
-ONE_TIME = re.compile(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b")
-TABLET = re.compile(r"/booth/[\w-]+")
+ONE_TIME = re.compile(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b", re.ASCII)
+TABLET = re.compile(r"/booth/[\w-]+", re.ASCII)
 
 
 def vote(stage: Stage, code: str, choices: list[str]) -> None:

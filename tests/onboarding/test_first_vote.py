@@ -74,7 +74,7 @@ def test_installed_wheel_runs_from_onboarding_to_first_counted_vote(
     }
     (tmp_path / "told.json").write_text(json.dumps(scenario))
     played = subprocess.run(
-        [program.with_name("python"), ROOT / "tests" / "founding" / "first_vote.py", "FTF-LH", "told.json"],
+        [program.with_name("python"), ROOT / "tests" / "onboarding" / "first_vote.py", "FTF-LH", "told.json"],
         cwd=tmp_path,
         env={**installed.environment, "PYTHONPATH": str(ROOT / "tests"), "MICRO_PROJECTS_CLOCK": ""},
         capture_output=True,
