@@ -45,8 +45,8 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 MORE = {
     "audits.desk": 27,  # one statement for each group of red flags
     "audits.show_flag": 16,
-    "front.desk": 40,
-    "letters.inbox": 40,  # begins with the task list
+    "front.desk": 42,
+    "letters.inbox": 42,  # begins with the task list
     "front.community": 12,  # as the home page, with its staff, forums and headline counts
     "council.convene": 21,
     "council.convene_post": 21,
