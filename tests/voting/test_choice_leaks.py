@@ -233,11 +233,13 @@ def differing(first: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
 def test_no_page_log_row_or_file_depends_on_choices_before_count(
     worlds: list[Installation], caplog: pytest.LogCaptureFixture
 ) -> None:
+    caplog.set_level(logging.INFO, "markdown_it")  # traces only the first, uncached rendering of a guide
     caplog.set_level(logging.DEBUG)
     for world in worlds:
         vote(world)
     first, other = (capture_all_output(world, caplog, EVERYBODY) for world in worlds)
     assert len(first) > 600
+    assert first["log"].splitlines() == other["log"].splitlines()
     assert differing(first, other) == []
     copy_sealed_ballots(*worlds)
     for world in worlds:
