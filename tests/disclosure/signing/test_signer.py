@@ -375,7 +375,7 @@ BROKEN = {
     "a head lost": (
         "DELETE FROM log_checkpoint WHERE size = (SELECT MAX(size) FROM log_checkpoint)",
         {},
-        "remember",
+        "saved checkpoint",
     ),
 }
 
