@@ -55,7 +55,7 @@ def _find_called_functions(view: Any, names: set[str], parts: set[str], modules:
         found += [
             function
             for function in every
-            if inspect.isfunction(function) and function.__module__.endswith(("views", "pages"))
+            if inspect.isfunction(function) and function.__module__.endswith(("views", "page", "pages"))
         ]
     return [
         function
