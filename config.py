@@ -513,7 +513,8 @@ def _is_api_url(url: str, s: Settings) -> bool:
 
 def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
     """Return the (passed, setting, message) checks for the file storage settings."""
-    url, server = urlsplit(s.storage_url), urlsplit(s.storage_endpoint)
+    url = urlsplit(s.storage_url)
+    server = urlsplit(s.storage_endpoint)
     bucket = "://" in s.storage_url
     return (
         (

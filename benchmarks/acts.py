@@ -58,7 +58,8 @@ class LockTimer(LockTimes):
         self._ends: list[tuple[float, float]] = []
         self._away = False
         self._inner = transactions.write_transaction
-        self._row, audit_trail._build_entry_values = audit_trail._build_entry_values, self.row
+        self._row = audit_trail._build_entry_values
+        audit_trail._build_entry_values = self.row
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
         transactions.write_transaction = self.write_transaction

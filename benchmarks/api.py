@@ -17,7 +17,8 @@ from micro_projects.ops import migrations
 from support.statements import record_statements
 
 COMMUNITY = "FT-LH"
-WARM_UP, RUNS = 5, 40
+WARM_UP = 5
+RUNS = 40
 PAIRS = {
     "/communities": "/",
     f"/batches?community={COMMUNITY}": f"/c/{COMMUNITY}",
@@ -32,7 +33,8 @@ PAIRS = {
 
 def compare_lists(app: Flask) -> str:
     """Request each list and its page by turns as a visitor, and return the table."""
-    client, rows = app.test_client(use_cookies=False), []
+    client = app.test_client(use_cookies=False)
+    rows = []
 
     def measure_cpu(url: str) -> float:
         start = time.process_time()
@@ -55,7 +57,8 @@ def main() -> None:
     """Unpack the demo district and compare its lists."""
     with TemporaryDirectory() as folder:
         home = Path(folder)
-        at, url = snapshot.unpack(home), f"sqlite:///{home / snapshot.DATABASE}"
+        at = snapshot.unpack(home)
+        url = f"sqlite:///{home / snapshot.DATABASE}"
         migrations.upgrade(create_engine(url))
         print(f"CPU in ms, minimum / median / maximum of {RUNS} requests after {WARM_UP} to warm up.\n")
         print(compare_lists(application(url, home, at)))

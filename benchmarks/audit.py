@@ -58,7 +58,9 @@ def fill_community(works: Works) -> str:
 
 def claim_activity(works: Works) -> None:
     """Record four sessions and three receipts."""
-    project, worker, today = works.project, works.as_("worker1"), works.today()
+    project = works.project
+    worker = works.as_("worker1")
+    today = works.today()
     photo, *scans = (prepare_photo(BytesIO(draw_receipt(f"{works.code}-{row}"))) for row in range(4))
     with begin_write() as now:
         receipts = [

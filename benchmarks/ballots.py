@@ -85,7 +85,9 @@ Request = tuple[str, str, Mapping[str, str]]
 def load(address: str, requests: list[Request], course: LoadResults, seconds: float) -> None:
     """Every client posts its own request again and again, on one connection, for `seconds`."""
     host = address.removeprefix("http://")
-    start, waits, errors = threading.Barrier(len(requests) + 1), [], [0] * len(requests)
+    start = threading.Barrier(len(requests) + 1)
+    waits = []
+    errors = [0] * len(requests)
 
     def client(n: int) -> None:
         path, body, headers = requests[n]
@@ -196,7 +198,8 @@ def compare(kind: str, workers: int, turn: float, databases: Databases, folder: 
         "MICRO_PROJECTS_SECRET_KEY": "a key for a benchmark only, nobody else has it",
     }
     served = ServerProcess(environment, folder / f"serve-{kind}.log", ballot.current_time(folder))
-    ours, theirs = LoadResults(), LoadResults()
+    ours = LoadResults()
+    theirs = LoadResults()
     served.start()
     try:
         with bare_server(databases.bare(kind), workers, folder / f"bare-{kind}.log") as address:

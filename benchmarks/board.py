@@ -26,7 +26,10 @@ from micro_projects.kernel.clock import ManualClock
 from support.statements import record_statements
 
 START = datetime.fromisoformat("2026-03-02T01:00+00:00")
-COMMUNITIES, PROJECTS, PROPOSALS, RUNS = 100, 20, 5, 9
+COMMUNITIES = 100
+PROJECTS = 20
+PROPOSALS = 5
+RUNS = 9
 PAGES = (
     ("", "/"),
     ("moderator", f"/board/{COMMUNITY}"),

@@ -89,7 +89,8 @@ class Copier:
         self._log(one, {**one.words, **self._roots(one)})
 
     def _table(self, table: sa.Table, spec: Copy, entries: int) -> None:
-        text_columns, unique_columns = self._touched(table, spec), _columns_needing_new_values(table, spec)
+        text_columns = self._touched(table, spec)
+        unique_columns = _columns_needing_new_values(table, spec)
         values = [
             _copied_value_sql(column, spec, entries, text_columns, unique_columns) for column in table.columns
         ]
@@ -123,10 +124,8 @@ class Copier:
         marks = (
             "SELECT salt, channel, code FROM roll_mark JOIN roll_entry ON id = entry_id WHERE round_id = ?"
         )
-        runs, codes = (
-            "SELECT id, root FROM code_run WHERE id > ?",
-            "SELECT mac FROM voting_code WHERE run_id = ?",
-        )
+        runs = "SELECT id, root FROM code_run WHERE id > ?"
+        codes = "SELECT mac FROM voting_code WHERE run_id = ?"
         found = {}
         for key, old in self.connection.execute(rounds, (spec.more,)).fetchall():
             salted = sorted(
@@ -161,7 +160,9 @@ class Copier:
         chosen = ", ".join(
             {"place_id": place, "subject_id": subject}.get(name, f'"{name}"') for name in columns
         )
-        entries, contents, nodes = [], [], []
+        entries = []
+        contents = []
+        nodes = []
         for row in self.connection.execute(
             f'SELECT {chosen} FROM {spec.source}.log_entry WHERE "index" >= ? ORDER BY "index"', (first,)
         ).fetchall():
@@ -256,7 +257,8 @@ def _copied_value_sql(
     column: sa.Column[Any], spec: Copy, entries: int, text_columns: set[str], unique_columns: set[str]
 ) -> str:
     """What stands in a column of the copy, as SQL."""
-    name, to = f'"{column.name}"', referenced_table(column)
+    name = f'"{column.name}"'
+    to = referenced_table(column)
     if to == "log_entry":
         return f"{name} + {entries}"
     if to in SHARED_TABLES or (to in PERMANENT_TABLES and spec.years):
@@ -288,7 +290,8 @@ def _unique_value_sql(column: sa.Column[Any], name: str, spec: Copy) -> str:
     if column.type.python_type is int:
         return f"{name} + {spec.number} * 1000"
     if column.name == "token":  # of a fixed length
-        start, mark = 1 if spec.years else 5, f"'{spec.number:04d}'"
+        start = 1 if spec.years else 5
+        mark = f"'{spec.number:04d}'"
         other = f"CASE substr({name}, {start}, 4) WHEN {mark} THEN '9999' ELSE {mark} END"  # there by chance
         return f"substr({name}, 1, {start - 1}) || {other} || substr({name}, {start + 4})"
     return f"{name} || '-{'Y' if spec.years else 'C'}{spec.number}'"

@@ -38,7 +38,8 @@ from support.databases import Databases
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-USUAL, WHOLE = 10, 100
+USUAL = 10
+WHOLE = 100
 RUNS = 15
 WAITED = 0.0005
 """Seconds; less is noise."""
@@ -256,11 +257,13 @@ def on_postgresql(home: Path, at: datetime) -> dict[str, str]:
 def measure_district(databases: Databases, folder: Path, size: Size) -> Iterator[dict[str, str]]:
     """Everything about a district of one size: on SQLite; of many communities on PostgreSQL too."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-district-") as disk:
-        home, start = Path(disk), time.process_time()
+        home = Path(disk)
+        start = time.process_time()
         progress(f"filling {size.communities} communities")
         fill(databases, folder, home, size)
         found = {"CPU to fill it": format_duration(time.process_time() - start), **dict(sizes(home))}
-        at, url = ballot.current_time(folder), f"sqlite:///{home / DATABASE}"
+        at = ballot.current_time(folder)
+        url = f"sqlite:///{home / DATABASE}"
         progress("measuring on SQLite")
         yield found | measure_operations(url, home, at, f"sqlite:///{home / 'again' / DATABASE}")
         if size.communities > 1 and postgres.binaries():

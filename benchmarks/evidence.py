@@ -47,12 +47,15 @@ def measure_bundle(founded: Founded) -> None:
         progress("building the bundle")
         about = queries.scope("FT-LH/2026")
         heads = queries.heads(about)
-        began, first, size = time.perf_counter(), 0.0, 0
+        began = time.perf_counter()
+        first = 0.0
+        size = 0
         longest = before = 0.0
         for piece in bundle.stream(about, heads):
             now = time.perf_counter() - began
             first = first or now
-            longest, before = max(longest, now - before), now
+            longest = max(longest, now - before)
+            before = now
             size += len(piece)
         total = time.perf_counter() - began
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024

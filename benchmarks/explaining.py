@@ -66,7 +66,8 @@ def peer(counted: Count) -> Callable[[], object] | None:
     ballots = [
         ApprovalBallot([lines[p] for p in b.projects]) for b, n in counted.data.ballots for _ in range(n)
     ]
-    profile, ties = ApprovalProfile(ballots), ProjectComparator.ByCostAscThenVotesDesc
+    profile = ApprovalProfile(ballots)
+    ties = ProjectComparator.ByCostAscThenVotesDesc
     measure = {"greedy": greedy_measure, "mes": mes_cost_measure}[counted.rule.name]
     unfunded = [line for name, line in lines.items() if name not in counted.winners]
 
@@ -79,7 +80,8 @@ def peer(counted: Count) -> Callable[[], object] | None:
 
 def measure_add1(data: RoundData, name: str) -> tuple[Times, str]:
     """Explaining a round by raised starts, and how many times as long it takes as counting it."""
-    rule, ties = Rule(name), Ties("cost")
+    rule = Rule(name)
+    ties = Ties("cost")
     counting = measure(partial(count, data, rule, ties), runs=RUNS)
     took = measure(partial(explain, count(data, rule, ties)), runs=1, warm_up=0)
     return took, f"{took.median / counting.median:.0f} × the count ({counting})"
@@ -92,8 +94,10 @@ def main() -> None:
         print(f"{data.cast:,} ballots, {len(data.projects)} projects:", *measure_add1(data, "mes_add1"))
         return
     arguments = sys.argv[1:3] + ["10000", "100"][len(sys.argv[1:3]) :]
-    ballots, projects = int(arguments[0]), int(arguments[1])
-    data, smaller = random_round(ballots, projects), random_round(*SMALLER)
+    ballots = int(arguments[0])
+    projects = int(arguments[1])
+    data = random_round(ballots, projects)
+    smaller = random_round(*SMALLER)
     print(f"{ballots:,} ballots, {len(data.ballots):,} distinct, {projects} projects\n")
     rows = []
     for name in RULES:

@@ -168,7 +168,8 @@ def propose(connection: sqlite3.Connection, size: Size) -> None:
     ).fetchone()
     first = connection.execute("SELECT MAX(id) FROM subject").fetchone()[0] + 1
     for n in range(size.proposals - there * (1 + size.years)):
-        key, number = first + n, there + n + 1
+        key = first + n
+        number = there + n + 1
         code = f"{COMMUNITY}-2026-{number:03d}"
         for table, column, other in (
             ("subject", "id", {"code": code}),
@@ -213,7 +214,8 @@ def vote(size: Size) -> None:
 
 def collect_search_terms() -> dict[int, str]:
     """Every clue by which somebody on the community's roll is found half typed, by its mark there."""
-    place, found = place_queries.community(COMMUNITY), {}
+    place = place_queries.community(COMMUNITY)
+    found = {}
     entries = db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id)).all()
     for some in (entries[start : start + 500] for start in range(0, len(entries), 500)):
         secrets = blind_index.decrypt_search_fields([entry.person_id for entry in some])

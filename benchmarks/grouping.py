@@ -11,7 +11,8 @@ from machine import measure, measure_alternately, progress, table
 from micro_projects.deliberation.viewpoints.groups import grouping, results
 from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
-PEOPLE, STATEMENTS = 2000, 200
+PEOPLE = 2000
+STATEMENTS = 200
 
 
 def answers(seed: int = 7) -> Any:

@@ -49,9 +49,13 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 from support import boards
 from support.voting import VotingScenario
 
-FOLLOWERS, ARGUMENTS, OBJECTIONS, PUBLISHED = 200, 60, 100, 20_000
-STALE, TIMES = 50_000, 5
-"""A busy day's forms and tries; how often a press is measured."""
+FOLLOWERS = 200
+ARGUMENTS = 60
+OBJECTIONS = 100
+PUBLISHED = 20_000
+# A busy day's forms and tries; how often a press is measured.
+STALE = 50_000
+TIMES = 5
 LONG_TEXT = "".join(map(chr, range(0x4E00, 0x5200)))
 
 
@@ -73,7 +77,8 @@ def deliver(story: VotingScenario) -> None:
 def play_reaching(watch: LockTimer) -> None:
     """Codes that open an account, on slips and by message; a vote is told by message and at the doors."""
     with community(watch) as story, boards.auto_posting():
-        worker, place = story.actor("worker1"), again().place()
+        worker = story.actor("worker1")
+        place = again().place()
         for _ in range(TIMES):
             issued = activation_actions.generate_codes(
                 [
@@ -105,10 +110,8 @@ def play_reaching(watch: LockTimer) -> None:
             with begin_write() as now:
                 notice_slips.record_printed(worker, place, began, doors, now)
             to = code_queries.to_print(story.round.id, None, MOST_LETTERS)
-            round_, issued = (
-                story.round,
-                {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in to},
-            )
+            round_ = story.round
+            issued = {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in to}
             with begin_write() as now:
                 code_actions.issue(worker, round_, issued, now)
 
@@ -146,7 +149,8 @@ def play_followed(watch: LockTimer) -> None:
 def play_tables(watch: LockTimer) -> None:
     """A published round, a calendar, a list and a map, the last three as long as they may be."""
     with community(watch, 0) as story:
-        worker, place = story.actor("worker1"), again().place()
+        worker = story.actor("worker1")
+        place = again().place()
         counted = count_file(generate_pb_file(PUBLISHED, 4 * PROJECTS, "greedy").encode())
         batches.import_round(worker, place, counted, actions.prepare_import(counted))
         days = [date(2030, 1, 1) + timedelta(days=n) for n in range(10_000)]
@@ -216,7 +220,8 @@ def play_objecting(watch: LockTimer) -> None:
         with watch.away():
             story.open_cycle()
             notice = story.disclose("D1", [proposal := story.propose("项目", 10_000)])
-        place, officer = again().place(), story.actor("officer")
+        place = again().place()
+        officer = story.actor("officer")
         for entry in db.session.scalars(
             select(RollEntry).order_by(RollEntry.id.desc()).limit(OBJECTIONS)
         ).all():

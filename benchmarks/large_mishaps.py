@@ -35,8 +35,9 @@ from micro_projects.web.transactions import begin_write
 from support import boards
 from support.voting import VotingScenario
 
-LATE, VOLUNTEERS = 1000, 200
-"""Troubles that one office lets lie until the same moment; residents who would supervise one project."""
+# Troubles that one office lets lie until the same moment; residents who would supervise one project.
+LATE = 1000
+VOLUNTEERS = 200
 
 
 def file_and_uphold_objection(
@@ -138,7 +139,8 @@ def play_volunteers(watch: LockTimer) -> None:
         with watch.away():
             watched.begin().born()
             newest = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
-            there, project = db.session.scalars(newest).all(), watched.project.id
+            there = db.session.scalars(newest).all()
+            project = watched.project.id
             with begin_write() as now:
                 db.session.add_all(
                     Consent(project_id=project, person_id=person_id, at=now) for person_id in there

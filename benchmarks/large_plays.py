@@ -59,8 +59,17 @@ from support.staging import new_stage
 from support.voting import VotingScenario
 from support.year import BEGAN
 
-PEOPLE, BALLOTS, PROPOSALS, PROJECTS, LINES, SEATS = 20_000, 10_000, 120, 30, 5_000, 400
-PAPER, TALKING, STATEMENTS, PAID, STAFF = 3_000, 2_000, 40, 80, 100
+PEOPLE = 20_000
+BALLOTS = 10_000
+PROPOSALS = 120
+PROJECTS = 30
+LINES = 5_000
+SEATS = 400
+PAPER = 3_000
+TALKING = 2_000
+STATEMENTS = 40
+PAID = 80
+STAFF = 100
 NOW = BEGAN + timedelta(days=49)
 """After the day on which the founded district begins."""
 
@@ -84,7 +93,8 @@ def community(watch: LockTimer, people_: int = PEOPLE) -> Iterator[VotingScenari
 
 def put_on_roll(more: int) -> None:
     """So many people, in the first community."""
-    place, lines = again().place(), people(more, 1_000)
+    place = again().place()
+    lines = people(more, 1_000)
     importer.run_import(
         CLOCK_ACTOR, place, lines, import_actions.renew, leave=False, arrivals=lambda _: False
     )
@@ -101,7 +111,8 @@ def cast(round_: Round, *, alike: bool = False) -> None:
     drawn = random.Random(1)
     codes = [line.code for line in queries.projects(round_.id)]
     query = select(RoundVoter.entry_id).where(RoundVoter.round_id == round_.id).limit(BALLOTS)
-    marks, sealed = [], []
+    marks = []
+    sealed = []
     assert round_.public_key is not None
     for n, entry in enumerate(db.session.scalars(query)):
         chosen = (
@@ -176,7 +187,8 @@ def play_void(watch: LockTimer) -> None:
     """A round that is voided while people vote."""
     with community(watch) as story:
         open_round_and_cast(watch, story)
-        moderator, round_ = story.actor("moderator"), story.round
+        moderator = story.actor("moderator")
+        round_ = story.round
         with begin_write() as now:
             result_actions.void(moderator, round_, next(iter(GROUNDS)), now)
         tick(story.app)
@@ -192,7 +204,8 @@ def play_end(watch: LockTimer) -> None:
             for n in range(PROPOSALS):
                 story.propose(f"项目{n}", 10_000)
             story.pass_days(2)
-        cycle, more = story.cycle, True
+        cycle = story.cycle
+        more = True
         while more:
             with begin_write() as now:
                 more = any(cycle_hookspecs.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
@@ -203,9 +216,11 @@ def play_end(watch: LockTimer) -> None:
 def play_conversation(watch: LockTimer) -> None:
     """Many answer every statement; their groups are found, and the conversation closes."""
     with community(watch, TALKING) as story:
-        place, drawn = story.founded.place(), random.Random(1)
+        place = story.founded.place()
+        drawn = random.Random(1)
         with watch.away(), begin_write() as now:
-            seeds, period = [f"第{n}个说法是这样的。" for n in range(8)], (now, now + timedelta(days=10))
+            seeds = [f"第{n}个说法是这样的。" for n in range(8)]
+            period = (now, now + timedelta(days=10))
             talk = viewpoint_actions.open_conversation(
                 story.actor("moderator"), place, "电动车能不能进楼道？", "", period, seeds, now
             )
@@ -236,7 +251,8 @@ def play_conversation(watch: LockTimer) -> None:
                     for n in statement_ids
                 ],
             )
-            talk.participants, talk.answers = TALKING, TALKING * STATEMENTS
+            talk.participants = TALKING
+            talk.answers = TALKING * STATEMENTS
         story.pass_days(1)
         story.to(talk.closes_at)
         assert talk.state == "closed"
@@ -245,7 +261,8 @@ def play_conversation(watch: LockTimer) -> None:
 def play_staff(watch: LockTimer) -> None:
     """The operator gives the people of a table their roles."""
     with community(watch, 0) as story:
-        place, since = story.founded.place(), NOW.date()
+        place = story.founded.place()
+        since = NOW.date()
         lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
         for turn in split_into_batches(lines):
             with begin_write() as now:
@@ -325,7 +342,8 @@ def play_bank(watch: LockTimer) -> None:
     """A year's statement of the account that a community pays from."""
     with community(watch, 0) as story:
         AUTO_POSTING.register()
-        bank, drawn = Bank(story.app, story.clock, story.founded), random.Random(1)
+        bank = Bank(story.app, story.clock, story.founded)
+        drawn = random.Random(1)
         with watch.away():
             bank.begin().to_execution()
             bank.with_account().confirmed()
@@ -347,13 +365,13 @@ def play_bank(watch: LockTimer) -> None:
         ]
         bank.imported(csv_of(lines, Money.yuan(90_000_000)))
         assert db.session.scalar(select(func.count()).select_from(BankMatch)) == PAID
-        finance, place = bank.as_("finance"), bank.place
+        finance = bank.as_("finance")
+        place = bank.place
         there = explain_queries.list_unrelated_lines(place)
         like = [line for line in there if line.words.name == "第7号公司"]
-        keys, only = (
-            [line.key for line in like],
-            explain_queries.build_line_filter(like, there),
-        )  # as its view does
+        # as its view does
+        keys = [line.key for line in like]
+        only = explain_queries.build_line_filter(like, there)
         with begin_write() as now:
             explain_actions.save_rule(
                 finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
@@ -363,8 +381,10 @@ def play_bank(watch: LockTimer) -> None:
 
 def play_founding(watch: LockTimer) -> None:
     """A district of twenty communities from its workbook."""
-    since, until = date(BEGAN.year, 1, 1), date(BEGAN.year + 5, 1, 1)
-    district, office = ("青禾区",), ("青禾区", "福田坊街道")
+    since = date(BEGAN.year, 1, 1)
+    until = date(BEGAN.year + 5, 1, 1)
+    district = ("青禾区",)
+    office = ("青禾区", "福田坊街道")
     communities = [(*office, f"第{n}社区") for n in range(SEATS // 20)]
     who = iter(ListedPerson(f"王{n}", "", f"138{n:08d}") for n in range(2 * SEATS))
     plan = Plan(

@@ -187,7 +187,8 @@ def measure_reads(app: Flask) -> list[list[object]]:
     chance = Random(6962)
     newest = signing_queries.head()
     assert newest is not None
-    log, size = newest.id, newest.signed
+    log = newest.id
+    size = newest.signed
     root = disclosure.root(log, size)
 
     def inclusion() -> None:

@@ -43,7 +43,9 @@ class Tablet:
     """The chair's page; counts what a finger does, and swipes only to what cannot be seen."""
 
     def __init__(self, page: Any) -> None:
-        self.page, self.taps, self.swipes = page, 0, 0
+        self.page = page
+        self.taps = 0
+        self.swipes = 0
 
     def has(self, button: str) -> bool:
         """Whether this release has the button on this page."""
@@ -111,7 +113,8 @@ class Session:
     """What the chair does, by the shortest way that the release's page has."""
 
     def __init__(self, council: Any, tablet: Tablet) -> None:
-        self.council, self.tablet = council, tablet
+        self.council = council
+        self.tablet = tablet
         self.names = [council.member(n).name for n in MEMBERS]
 
     def rounds(self) -> Iterator[tuple[str, float, int, int]]:

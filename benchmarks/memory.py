@@ -22,7 +22,8 @@ from support.routes import addresses
 from support.serving import TIMEOUT, ServerProcess
 
 ROUNDS = 4
-REQUESTS, AT_ONCE = int(sys.argv[1]) if sys.argv[1:] else 10_000, 8
+REQUESTS = int(sys.argv[1]) if sys.argv[1:] else 10_000
+AT_ONCE = 8
 USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""
 

@@ -95,7 +95,8 @@ def compare(other: Path, runs: int, limit: int | None = None) -> None:
     if not archive.is_file():
         sys.exit(f"{other} is not a checkout; make one with: git worktree add --detach FOLDER 1d5b4ee")
     progress("starting both checkouts")
-    pages, missing = [], []
+    pages = []
+    missing = []
     with start_timer(other, archive) as before, start_timer(HERE.parent, archive) as now:
         paths = read_answer(before)[:limit]
         read_answer(now)

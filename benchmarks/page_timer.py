@@ -38,7 +38,8 @@ def sign_in(app: Flask, login: str) -> FlaskClient:
 def main(now: str, *logins: str) -> None:
     """Migrate, list the pages, then answer each ``[login, path]`` with its CPU seconds and bytes (null: no page)."""
     assert Path.cwd() in Path(micro_projects.__file__).parents, "another checkout was imported"
-    answers, sys.stdout = sys.stdout, sys.stderr
+    answers = sys.stdout
+    sys.stdout = sys.stderr
     migrated = wsgi.app.test_cli_runner().invoke(args=["init"])
     assert migrated.exit_code == 0, migrated.output
     app = create_app(from_environment(), ManualClock(datetime.fromisoformat(now)))

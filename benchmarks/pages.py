@@ -170,7 +170,8 @@ def measure_pages(
     """One row per page."""
     with app.app_context():
         engines.share_compiled(db.engine)
-    visitor, reader = app.test_client(), signed_in(app, READER)
+    visitor = app.test_client()
+    reader = signed_in(app, READER)
     for name, path in pages.items():
         asked = []
         for client in (visitor, reader):
@@ -235,7 +236,8 @@ def measure_all_page_kinds(folder: Path) -> str:
     progress("every kind of page")
     home = folder / "ended-all"
     app = application(year.url(Databases(folder), "sqlite", folder, home), home, year.ended_at(folder))
-    clients, taken = [signed_in(app, login) for login in STAFF], {}
+    clients = [signed_in(app, login) for login in STAFF]
+    taken = {}
     for path in [path for _, path in addresses(app) if path]:
         answers = ((client, client.get(path, buffered=True)) for client in clients)
         client, answer = next((pair for pair in answers if pair[1].status_code == 200), (None, None))

@@ -85,7 +85,9 @@ def _wait(address: str) -> None:
 
 def _row(browser: Browser, what: str, target: str, url: str, login: str = "") -> list[str]:
     progress(f"loading {what}")
-    paint_times, load_times, weight = [], [], 0
+    paint_times = []
+    load_times = []
+    weight = 0
     for _ in range(RUNS):
         context = browser.new_context(viewport={"width": 390, "height": 760}, device_scale_factor=2)
         page = context.new_page()

@@ -37,9 +37,13 @@ def fill() -> str:
     db.session.rollback()
     connection = in_bulk(orphans=True)
     for start in range(0, PAST, 2_000):
-        subjects, entries, terms = [], [], []
+        subjects = []
+        entries = []
+        terms = []
         for n in range(start, start + 2_000):
-            key, (title, wish), kind = 1_000_000 + n, random_title_and_problem(draw, n), KINDS[n % 3]
+            key = 1_000_000 + n
+            (title, wish) = random_title_and_problem(draw, n)
+            kind = KINDS[n % 3]
             subjects.append({"id": key, "kind": "project", "code": f"BENCH-{n}", **where})
             entries.append(
                 {
@@ -73,7 +77,9 @@ def fill() -> str:
 
 def time_lookups(path: str) -> tuple[list[float], int]:
     """Milliseconds of each question; how many found something."""
-    draw, times, answered = random.Random(2), [], 0
+    draw = random.Random(2)
+    times = []
+    answered = 0
     for run in range(RUNS + 20):
         title, wish = random_title_and_problem(draw, run)
         kind = draw.choice(("", *KINDS))

@@ -19,7 +19,8 @@ def main(first: int = 1000, seeds: int = 20) -> None:
     alarms = []
     for communities in (1, 10, 100):
         progress(f"{seeds} districts of {communities} communities")
-        projects, rounds = [], []
+        projects = []
+        rounds = []
         for seed in range(first, first + seeds):
             district = District(seed, communities)
             for name in FRAUDS if communities == 100 else ():

@@ -38,7 +38,8 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
             assert client.get(url).status_code == 200, url
         return len(statements), time.process_time() - start
 
-    rows, baseline = [], 0.0
+    rows = []
+    baseline = 0.0
     reports = [f"/reports/QH/2025{suffix}" for suffix in (*PAGES, *EXPORTS)]
     for url in ("/", f"/c/{COMMUNITY}", *reports, f"/projects/{COMMUNITY}-2025-001/dossier.pdf"):
         few = min(fetch(url.replace("/QH/", f"/{COMMUNITY}/"))[0] for _ in range(2))

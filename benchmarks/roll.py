@@ -24,7 +24,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
 from support.statements import record_statements
 
-BROUGHT, MORE, MOST = 20_000, 30_000, 200_000
+BROUGHT = 20_000
+MORE = 30_000
+MOST = 200_000
 COLUMNS = ["roll", "people", "in all", "acts", "longest lock", "median lock"]
 SURNAMES = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何高林罗郑梁谢宋唐许韩冯邓曹彭曾萧田董"
 GIVEN = "伟芳娜秀英敏静丽强磊军洋勇艳杰娟涛明超兰霞平刚桂梅玉萍红玲志建国华文斌晨雨"
@@ -33,7 +35,8 @@ TYPED = ("王伟", "wj", "7224", "1380000", "12栋0045", "王伟 12栋", "999999
 
 def people(count: int, first: int) -> list[RollLine]:
     """A roll as a community of that size has it: common names, four or so to a household."""
-    drawn, lines = random.Random(first), []
+    drawn = random.Random(first)
+    lines = []
     for n in range(first, first + count):
         name = drawn.choice(SURNAMES) + "".join(drawn.choices(GIVEN, k=drawn.choice((1, 2, 2))))
         born = date(1940, 1, 1) + timedelta(days=drawn.randrange(24_000))
@@ -81,7 +84,8 @@ def measure_import(place: Any, lines: list[RollLine]) -> tuple[str, int, str, st
 def main() -> None:
     """On SQLite, in the demo's second community."""
     with founded_application() as founded, founded.app.app_context():
-        place, rows = place_queries.community("FT-XM"), []
+        place = place_queries.community("FT-XM")
+        rows = []
         first = people(BROUGHT, 1_000)
         for what, lines in (
             ("new", first),
@@ -93,7 +97,8 @@ def main() -> None:
         print(table(COLUMNS, rows), "\n")
         progress("importing more, then searching")
         measure_import(place, [*next_year(first), *people(MORE, 100_000)])
-        start, ticked = time.perf_counter(), tick(founded.app)
+        start = time.perf_counter()
+        ticked = tick(founded.app)
         print(
             f"{ticked} acts of the clock make all of them found half typed: "
             f"{format_duration(time.perf_counter() - start)}\n"

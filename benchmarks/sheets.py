@@ -140,7 +140,8 @@ def main() -> None:
             ours, line = measure_alternately(work, bare(), runs=RUNS, warm_up=WARM_UP)
             rows.append([name, pages(pdf), f"{len(pdf) / 1000:.0f} kB", ours, line])
         print(table(["what", "pages", "size", "least / median / most", "one bare line"], rows))
-        again, before = make_uncached_typesetter(notice(8, "a4"), typeset_on_one_page, "notice"), _memory()
+        again = make_uncached_typesetter(notice(8, "a4"), typeset_on_one_page, "notice")
+        before = _memory()
         for _ in range(MANY):
             again()
         print(f"\nMemory after {MANY} more sheets in one process: {before:.0f} → {_memory():.0f} MiB.")

@@ -154,9 +154,12 @@ def in_bulk(*, orphans: bool = False) -> Connection:
 def _build_proposal_rows(
     cycle: int, place_id: int, path: str, author: int, numbers: range
 ) -> list[tuple[type, Any]]:
-    subjects, proposals, versions = [], [], []
+    subjects = []
+    proposals = []
+    versions = []
     for n in numbers:
-        key, (title, problem, _) = cycle + 1 + n, texts(PROPOSALS)[n]
+        key = cycle + 1 + n
+        (title, problem, _) = texts(PROPOSALS)[n]
         subjects.append(
             {
                 "id": key,
@@ -204,7 +207,9 @@ def _build_proposal_rows(
 
 def time_searches(place_id: int) -> tuple[list[float], int]:
     """Milliseconds of each question, as a title grows and with a problem; how many found something."""
-    draw, times, answered = random.Random(2), [], 0
+    draw = random.Random(2)
+    times = []
+    answered = 0
     for run in range(RUNS + 20):
         title, problem = random_title_and_problem(draw, run)
         cut = draw.choice((2, 4, len(title)))
@@ -221,7 +226,8 @@ def time_searches(place_id: int) -> tuple[list[float], int]:
 
 def main() -> None:
     """Both databases."""
-    folder, rows = rundir.make(), []
+    folder = rundir.make()
+    rows = []
     databases = Databases(folder)
     try:
         for kind in ("sqlite", "postgres"):
@@ -231,7 +237,8 @@ def main() -> None:
                 place_id = fill()
                 times, answered = time_searches(place_id)
                 size = db.session.scalar(text("SELECT count(*) FROM similar_term"))
-            p50, p99 = times[len(times) // 2], times[int(len(times) * 0.99)]
+            p50 = times[len(times) // 2]
+            p99 = times[int(len(times) * 0.99)]
             figures = [f"{p50:.1f} ms", f"{p99:.1f} ms", f"{times[-1]:.1f} ms"]
             rows.append([kind, f"{size:,}", *figures, f"{answered} of {RUNS}"])
     finally:

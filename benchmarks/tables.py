@@ -142,7 +142,8 @@ def make_setup_workbook(count: int) -> bytes:
     import openpyxl
 
     book = openpyxl.Workbook(write_only=True)
-    places, staff = book.create_sheet("辖区"), book.create_sheet("工作人员")
+    places = book.create_sheet("辖区")
+    staff = book.create_sheet("工作人员")
     places.append(["区", "街道", "社区", "网格"])
     staff.append(["姓名", "手机", "职务", "所在单位", "任期"])
     staff.append(["张莲", "13900000000", "管理员", "青禾区", "2026.1.1-2028.12.31"])
@@ -194,10 +195,12 @@ def measure_file(kind: str, count: int, form: str) -> None:
     began = time.process_time()
     if kind == "founding":
         plan = plan_builder.read(sheets.rows(read_workbook(data)), {}, date(2026, 3, 2))
-        rows, faults = len(plan.offices) - 1, plan.faults
+        rows = len(plan.offices) - 1
+        faults = plan.faults
     else:
         found = validate_file(kind, data, ValidationOptions())
-        rows, faults = len(found.rows), found.faults
+        rows = len(found.rows)
+        faults = found.faults
     took = time.process_time() - began
     most = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024
     assert rows and not faults, faults[:3]

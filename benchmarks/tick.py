@@ -56,16 +56,19 @@ def application(databases: Databases, folder: Path, communities: int) -> Flask:
 
 def fill(communities: int) -> None:
     """Rows in bulk: a community, its open cycle, its proposals, some still seeking seconds, some screened."""
-    at, ruleset = now(), Ruleset().frozen().decode()
+    at = now()
+    ruleset = Ruleset().frozen().decode()
     above = db.session.query(Place).filter_by(level="subdistrict").first()
     author = db.session.query(Person).first()
     assert above is not None and author is not None
     db.session.expunge_all()
-    place, subject = 100_000, 1_000_000
+    place = 100_000
+    subject = 1_000_000
     rows: dict[type, list[dict[str, object]]] = {t: [] for t in (Place, SubjectRow, Cycle, Phase, Proposal)}
     ahead = {"proposing": (-9, 30), "deliberating": (40, 60), "voting": (70, 90), "executing": (95, None)}
     for n in range(communities):
-        place, code = place + 1, f"B{n:04d}"
+        place = place + 1
+        code = f"B{n:04d}"
         path = f"{above.path}{code}/"
         rows[Place].append(
             {"id": place, "parent_id": above.id, "level": "community", "code": code, "name": code}
@@ -134,7 +137,8 @@ def _proposal(key: int, number: int, author: int) -> dict[str, object]:
 
 def main() -> None:
     """CPU and waiting of a tick, and which kind of work asks most."""
-    folder, rows = rundir.make(), []
+    folder = rundir.make()
+    rows = []
     databases = Databases(folder)
     try:
         for communities in SIZES:

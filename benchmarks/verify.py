@@ -15,7 +15,9 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.tree import Tree
 
-ENTRIES, LEAVES, RUNS = 10_000, 1_000_000, 3
+ENTRIES = 10_000
+LEAVES = 1_000_000
+RUNS = 3
 
 
 def bundle(entries: int) -> LogBuilder:

@@ -78,7 +78,8 @@ class PollResults:
 def watch(host: str, code: str, until: float, course: PollResults) -> None:
     """One watcher: a poll each second, as the page's script does, on a connection kept open."""
     connection = http.client.HTTPConnection(host, timeout=TIMEOUT)
-    tag, view = "", random.choice(["wall", "phone", ""])
+    tag = ""
+    view = random.choice(["wall", "phone", ""])
     time.sleep(random.random() * EVERY)
     while time.monotonic() < until:
         began = time.monotonic()
@@ -130,7 +131,8 @@ def act(client: httpx.Client, code: str, n: int) -> tuple[float, float]:
     form = {"csrf_token": token[1], "member": boxes[0], "channel": "in_person"}
     where = "attendance"
     if n % 2:
-        form, where = {"csrf_token": token[1], "member": gone[15]}, "leave"
+        form = {"csrf_token": token[1], "member": gone[15]}
+        where = "leave"
     pressed = time.monotonic()
     answer = client.post(f"{at}/{where}", content=urlencode(form), headers={"Content-Type": FORM})
     assert answer.status_code == 303, (where, answer.status_code)
@@ -170,7 +172,8 @@ def measure(served: ServerProcess, code: str, seconds: float) -> None:
     process = served._process
     assert process is not None
     beside: list[float] = []
-    course, until = PollResults(), time.monotonic() + seconds
+    course = PollResults()
+    until = time.monotonic() + seconds
     threads = [
         threading.Thread(target=watch, args=(host, code, until, course), daemon=True) for _ in range(WATCHERS)
     ]

@@ -149,7 +149,8 @@ def run_in_process(played: Path, path: str) -> None:
     """Run one benchmark in this process, sharing seeded data with others through the folder `played`."""
     from support import rundir
 
-    make, remove = rundir.make, rundir.remove
+    make = rundir.make
+    remove = rundir.remove
 
     def make_prefilled(*, on_disk: bool = False) -> Path:
         """Create a run folder prefilled with the shared seeded data."""
@@ -163,7 +164,8 @@ def run_in_process(played: Path, path: str) -> None:
             _copy((found for pattern in PLAYED for found in folder.glob(pattern)), played)
         remove(folder)
 
-    rundir.make, rundir.remove = make_prefilled, save_and_remove
+    rundir.make = make_prefilled
+    rundir.remove = save_and_remove
     runpy.run_path(path, run_name="__main__")
 
 

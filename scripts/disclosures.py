@@ -69,7 +69,9 @@ def pages() -> dict[Path, str]:
     """Return the generated Markdown by path: the index and one page per package."""
     from micro_projects.registry import modules, package_of
 
-    translations, generated, index = english(), {}, HEAD
+    translations = english()
+    generated = {}
+    index = HEAD
     for module in modules("disclosures"):
         name = package_of(module.__name__)
         index += f"| [{name}](disclosures/{name}.md) | {len(module.KINDS)} |\n"
@@ -91,7 +93,8 @@ def schemas() -> dict[Path, str]:
     """Return, by path, the JSON schemas that contain proposal text, updated to include every text field."""
     from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 
-    english_, generated = english(), {}
+    english_ = english()
+    generated = {}
     for path in sorted((DOCS / "schemas").glob("*.json")):
         schema = json.loads(path.read_text(encoding="utf-8"))
         for properties in find_text_properties(schema):

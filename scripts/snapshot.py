@@ -40,7 +40,8 @@ def decompress_pdf(pdf: bytes) -> bytes:
         if isinstance(stream, EncodedStreamObject) and stream.get("/Filter") == "/FlateDecode":
             StreamObject.set_data(stream, stream.get_data())
             del stream["/Filter"]
-    writer, out = PdfWriter(clone_from=reader), io.BytesIO()
+    writer = PdfWriter(clone_from=reader)
+    out = io.BytesIO()
     writer.pdf_header = reader.pdf_header
     writer.write(out)
     return out.getvalue()

@@ -88,7 +88,8 @@ def main() -> None:
     """Unpack what is packed, build, and load it once."""
     if len(sys.argv) != 3:
         sys.exit(__doc__)
-    given, into = Path(sys.argv[1]), Path(sys.argv[2]).resolve()
+    given = Path(sys.argv[1])
+    into = Path(sys.argv[2]).resolve()
     with tempfile.TemporaryDirectory() as folder:
         if given.is_file():
             with tarfile.open(given) as archive:

@@ -47,7 +47,9 @@ class TokenUser(SignedIn):
     def __init__(self, actor: Actor, token: ApiToken) -> None:
         """Suspend every role: none grants anything, but what a role forbids still applies."""
         super().__init__(replace(actor, holdings=(), resting=actor.bound_by), token.epoch, None)
-        self.token_id, self.scopes, self.expires_at = token.id, token.scope.split(), token.expires_at
+        self.token_id = token.id
+        self.scopes = token.scope.split()
+        self.expires_at = token.expires_at
         self.app = token.app
 
 

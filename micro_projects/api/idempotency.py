@@ -68,7 +68,8 @@ def write_once(
                 return _replay_result(row, fingerprint)
             result = action(now) or ""
             row = row or ApiRequest(key_hash=key_hash, fingerprint=fingerprint)
-            row.result, row.at = result, now
+            row.result = result
+            row.at = now
             db.session.add(row)
             db.session.flush()
             if not shared:  # concurrent deletes could deadlock

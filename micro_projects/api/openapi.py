@@ -18,7 +18,8 @@ from micro_projects.web.i18n.locale import in_english
 
 _OAUTH = ("issue_token", "revoke_token")
 _WITHOUT_KEY = (*_OAUTH, "upload_photo")
-_JSON, _SCHEMAS = "application/json", "#/components/schemas/"
+_JSON = "application/json"
+_SCHEMAS = "#/components/schemas/"
 _OAUTH_ERROR = {
     "description": "An OAuth error",
     "content": {_JSON: {"schema": {"$ref": f"{_SCHEMAS}Problem"}}},

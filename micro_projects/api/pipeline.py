@@ -76,11 +76,14 @@ def report_schema_errors(error: Any) -> Response:
     if request.endpoint not in _TOKEN_ENDPOINTS:
         return build_problem(INVALID_FIELDS, errors=errors)
     if "grant_type" in errors and request.form.get("grant_type"):
-        code, description = "unsupported_grant_type", "Only authorization_code is supported."
+        code = "unsupported_grant_type"
+        description = "Only authorization_code is supported."
     elif request.is_json:
-        code, description = "invalid_request", "Send application/x-www-form-urlencoded, not JSON."
+        code = "invalid_request"
+        description = "Send application/x-www-form-urlencoded, not JSON."
     else:
-        code, description = "invalid_request", f"Missing or invalid: {', '.join(errors)}."
+        code = "invalid_request"
+        description = f"Missing or invalid: {', '.join(errors)}."
     # RFC 6749 prescribes the status; apps still recognise field errors by their type.
     return build_oauth_error(code, description, replace(INVALID_FIELDS, status=400), errors=errors)
 

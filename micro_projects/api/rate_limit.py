@@ -37,7 +37,8 @@ class MinuteCounter:
 def enforce_rate_limit() -> None:
     """Abort with 429 if the resident, or without a token the IP address, has used up this minute's requests."""
     limit = current_app.extensions["settings"].api_rate_limit
-    actor, writes = get_actor_or_none(), request.method == "POST"
+    actor = get_actor_or_none()
+    writes = request.method == "POST"
     minute, second = divmod(int(real_now().timestamp()), 60)
     counter = current_app.extensions.setdefault("api_requests", MinuteCounter())
     count = counter.add((actor.id if actor else request.remote_addr, writes), minute)

@@ -70,7 +70,8 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
     """Return the resident's own drafts and current or lapsed proposals, then those they can second, most seconded
     first.
     """
-    is_author, seconded = Proposal.author_id == entry.person_id, seconding_queries.seconded_by(entry.id)
+    is_author = Proposal.author_id == entry.person_id
+    seconded = seconding_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
         select(Proposal)

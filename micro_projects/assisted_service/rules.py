@@ -10,8 +10,9 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.text import clean_line, normalize_width
 
-LETTER_CODE, SLIP_CODE = 18, 12
-"""Lengths of a voting letter's code and an activation slip's code."""
+# Lengths of a voting letter's code and an activation slip's code.
+LETTER_CODE = 18
+SLIP_CODE = 12
 MOST_LINES = 60
 """Maximum number of names per signature sheet."""
 
@@ -68,7 +69,8 @@ def classify_input(typed: str) -> Scanned:
         if fragment_input.kind in ("letter", "slip"):
             return fragment_input
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
-    code, subject = base32.normalize_code(cleaned), _SUBJECT_CODE.fullmatch(normalize_width(cleaned))
+    code = base32.normalize_code(cleaned)
+    subject = _SUBJECT_CODE.fullmatch(normalize_width(cleaned))
     has_suffix = subject and subject[1]  # a suffix after the year rules out a slip, even if the checksum fits
     if not (has_suffix or code[:-1].isdigit()):  # an identity number may end in X
         if base32.is_valid_code(code, LETTER_CODE):

@@ -128,9 +128,13 @@ def _build_activity_group(place: Place, resident: Hit, now: datetime) -> Iterato
 
 def _build_activity_options(listing: activity_queries.Listing, resident: Hit) -> Iterator[ServiceOption]:
     """Yield a button for each thing that can be done at once, or else a link to the activity."""
-    activity, entry = listing.activity, resident.entry.code
-    code, number, title = activity.project.code, activity.number, activity.name
-    about, buttons = f"{moment(activity.starts_at)} · {activity.venue_told}", {}
+    activity = listing.activity
+    entry = resident.entry.code
+    code = activity.project.code
+    number = activity.number
+    title = activity.name
+    about = f"{moment(activity.starts_at)} · {activity.venue_told}"
+    buttons = {}
     if listing.status == "open":
         buttons["join"] = _("报名：%(title)s", title=title)
     if listing.can_withdraw:
@@ -248,7 +252,9 @@ def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -
     """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
     way.
     """
-    title, allowed, entry = round_pages.title_of(round_), round_.channels.split(), resident.entry.code
+    title = round_pages.title_of(round_)
+    allowed = round_.channels.split()
+    entry = resident.entry.code
     code = round_.code
     if "paper" in allowed:
         url = url_for("voting.paper_find", code=code)

@@ -66,7 +66,8 @@ def _get_worker_community(place: str) -> Place:
 
 def _get_community_and_proposal(place: str, code: str) -> tuple[Place, Proposal]:
     """Return the worker's community and its proposal with this code, or raise `Refused`."""
-    community, proposal = _get_worker_community(place), proposal_queries.by_code(code)
+    community = _get_worker_community(place)
+    proposal = proposal_queries.by_code(code)
     require(proposal.place_id == community.id, NO_PROPOSAL)
     return community, proposal
 
@@ -103,7 +104,8 @@ def sheet_post(place: str, code: str) -> Any:
     record a second for each ticked resident in one transaction and redirect.
     """
     community, proposal = _get_community_and_proposal(place, code)
-    names_text, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
+    names_text = request.form.get("names", "")[:6000]
+    ticked = request.form.getlist("entry")
     lines: Sequence[SignatureLine] = ()
     try:
         names = rules.names(names_text)

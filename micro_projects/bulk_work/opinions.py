@@ -110,7 +110,8 @@ class OpinionTable(ProposalTable):
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Give each opinion that was filled in. The shared explanation never explains a negative one."""
-        data, shared = form.data, self.shared.data
+        data = form.data
+        shared = self.shared.data
         verdicts = {kind: data[kind] == "yes" for kind in ("legality", "feasibility") if data.get(kind)}
         if "items" in form and form["items"].items:
             verdicts["price"] = True

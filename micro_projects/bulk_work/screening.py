@@ -120,7 +120,8 @@ class ScreeningTable(BaseConditionTable):
 
     def build_form(self, proposal: Proposal) -> RowForm:
         """Ask for what the author left open, and for what the simplified procedure adds to screening."""
-        form, open_fields = ScreeningRow(prefix=proposal.code), list_open_fields(proposal)
+        form = ScreeningRow(prefix=proposal.code)
+        open_fields = list_open_fields(proposal)
         ruleset = self.cycle.pack
         offer_grounds(form, ruleset)
         may_be_small = ruleset.procedure == "simplified" and proposal.estimate.fen <= ruleset.simplified_limit
@@ -142,7 +143,8 @@ class ScreeningTable(BaseConditionTable):
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Screen the proposal. The shared reason never explains a negative finding."""
         data = form.data
-        passed, feasible = data["passed"] == "yes", data.get("feasible") != "no"
+        passed = data["passed"] == "yes"
+        feasible = data.get("feasible") != "no"
         reason = data["reason"] or (self.shared.reason.data if passed and feasible else "")
         price = data.get("price", data.get("estimate"))
         review = Review(passed, reason or "", price, feasible, data["ground"] or None, data.get("kind") or "")

@@ -108,7 +108,9 @@ class BulkTable(ABC, Generic[Record]):
 
     def __init__(self, by: Actor, cycle: Cycle, now: datetime, page: int = 1) -> None:
         """Build the forms: for a page of the waiting records, or for the rows that were submitted."""
-        self.by, self.cycle, self.now = by, cycle, now
+        self.by = by
+        self.cycle = cycle
+        self.now = now
         self.ticked = request.form.getlist("rows")
         self._file_ids: dict[str, int] = {}
         self.sections = self.build_sections()
@@ -176,7 +178,8 @@ class BulkTable(ABC, Generic[Record]):
     def save(self, now: datetime) -> None:
         """Save the ticked rows. If any is refused, try the rest to name them all, then raise to roll back."""
         for row in self.selected:
-            submitted_version, current_version = row.form.version.data, self.get_version(row.record)
+            submitted_version = row.form.version.data
+            current_version = self.get_version(row.record)
             row.form.version.data = current_version  # once told of a change, the user can submit again
             try:
                 require(submitted_version == current_version, CHANGED)

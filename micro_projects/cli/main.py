@@ -268,7 +268,8 @@ def clock(right: bool) -> None:
     from micro_projects.web.transactions import measure_clock_jump
 
     with application() as app:
-        at, steady = app.extensions["clock"].now(), app.extensions.get("steady")
+        at = app.extensions["clock"].now()
+        steady = app.extensions.get("steady")
         if right and steady:
             steady.note(read_unmoved_time(app.extensions["clock"]))
         jump = measure_clock_jump(app)

@@ -185,7 +185,8 @@ def _validate_bank_statement(data: bytes, options: ValidationOptions) -> Validat
     parsed = upload_parsing.read(
         data, datetime.now(ZONE).date(), options.opening, options.closing, options.choices
     )
-    notes, faults = list(parsed.notes), list(parsed.faults)
+    notes = list(parsed.notes)
+    faults = list(parsed.faults)
     for statement in parsed.statements:
         if statement.account:
             notes.append(Note(OF_ACCOUNT, {"account": statement.account}))
@@ -219,7 +220,8 @@ def _bank_line_to_row(line: StatementLine) -> dict[str, Any]:
 def _validate_ballots(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
     parsed = double_entry_table.table(data, options.choices)
-    rows, faults = [], list(parsed.faults)
+    rows = []
+    faults = list(parsed.faults)
     for row in parsed.rows:
         marks = paper_marks.tokens(row.cells["marks"])
         invalid_mark = next((mark for mark in marks if not paper_marks.is_mark(mark)), "")
@@ -271,7 +273,8 @@ def _validate_prices(data: bytes, options: ValidationOptions) -> ValidationResul
 
 def _validate_project_ledger(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a project ledger without importing it; return its rows (amounts in yuan), notes and errors."""
-    ledger, rows = read_ledger(data, options.choices), []
+    ledger = read_ledger(data, options.choices)
+    rows = []
     for entry in ledger.entries:
         cells = {"community": entry.community} | {
             line_field.name: getattr(entry.line, line_field.name) for line_field in fields(entry.line)

@@ -33,10 +33,12 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     permit(by, "cycle.open_batch", place.id, place.path)
     previous = actions.get_latest_batch(place, year, now)
     starts = find_first_day(previous, now, needs_notice=hookspecs.find_reusable_notice(previous) is None)
-    first, last = starts + rules.LEAST_LEFT, starts + LONGEST_WINDOW
+    first = starts + rules.LEAST_LEFT
+    last = starts + LONGEST_WINDOW
     require(first <= cut_off <= last, rules.WRONG_CUT_OFF, first=first.isoformat(), last=last.isoformat())
 
-    phases, ends = queries.phases(previous.id), midnight(cut_off, ZONE, 1)
+    phases = queries.phases(previous.id)
+    ends = midnight(cut_off, ZONE, 1)
     assert phases["proposing"].ends_at is not None
     shift = ends - phases["proposing"].ends_at
     dates: actions.Dates = {name: (phase.starts_at + shift, None) for name, phase in phases.items()}

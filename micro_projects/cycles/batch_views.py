@@ -27,7 +27,8 @@ DEFAULT_WINDOW = timedelta(days=14)
 @allow("cycle.open_batch")
 def next_batch(place: str, year: int) -> Any:
     """Ask for the cut-off date and open the next batch."""
-    community, actor = place_queries.community(place), get_actor()
+    community = place_queries.community(place)
+    actor = get_actor()
     require(may(actor, "cycle.open_batch", community.id, community.path), NOT_ALLOWED)
     previous = actions.get_latest_batch(community, year, now())
     needs_notice = hookspecs.find_reusable_notice(previous) is None

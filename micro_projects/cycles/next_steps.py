@@ -110,7 +110,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
 
 
 def _build_batch_step(scope: Scope, batch: OpenBatch) -> NextStep:
-    cycle, wait = batch.cycle, partial(NextStep, "cycle.wait", batch.record)
+    cycle = batch.cycle
+    wait = partial(NextStep, "cycle.wait", batch.record)
     if cycle.state == "planned":
         return wait(PLAN_WAITS, facts={"year": cycle.year})
     if cycle.state == "moved":

@@ -73,10 +73,8 @@ def _build_field_help(form: PlanCycle, rule_input: Input, previous: Ruleset | No
     """Build the help text for one rule field of the cycle planning form, comparing it with the previous cycle's
     rules `previous`. An untouched default reuses cached HTML.
     """
-    line, previous_value = (
-        _get_default_help(get_wording_key())[rule_input.name],
-        _get_rule_value(previous or _DEFAULT_RULESET, rule_input),
-    )
+    line = _get_default_help(get_wording_key())[rule_input.name]
+    previous_value = _get_rule_value(previous or _DEFAULT_RULESET, rule_input)
     differs = previous is not None and form.typed(rule_input) not in (None, previous_value)
     if differs or previous_value != _get_rule_value(_DEFAULT_RULESET, rule_input):
         return replace(line, was=_format_field_value(rule_input, previous_value), differs=differs)
@@ -117,10 +115,8 @@ def _build_default_help(rule_input: Input) -> FieldHelp:
     """Build the help text for a rule field of the cycle planning form, with its default value and that default's
     source.
     """
-    entry, default = (
-        rule_input.entry,
-        _format_field_value(rule_input, _get_rule_value(_DEFAULT_RULESET, rule_input)),
-    )
+    entry = rule_input.entry
+    default = _format_field_value(rule_input, _get_rule_value(_DEFAULT_RULESET, rule_input))
     first = not rule_input.part or next(iter(entry.parts)) == rule_input.part
     default_text = _("默认为%(value)s（%(source)s）", value=default, source=usual_source(entry.name))
     return FieldHelp(

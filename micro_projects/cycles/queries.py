@@ -100,8 +100,10 @@ def get_next_batch_number(place_id: int, year: int) -> int:
 
 def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
     """Build the query for the ids of all batches that share a cycle's budget, its own included."""
-    own_batch, own_subject = get_alias(Cycle, "own batch"), get_alias(SubjectRow, "own batch")
-    other_batch, subject = get_alias(Cycle, "any batch"), get_alias(SubjectRow, "any batch")
+    own_batch = get_alias(Cycle, "own batch")
+    own_subject = get_alias(SubjectRow, "own batch")
+    other_batch = get_alias(Cycle, "any batch")
+    subject = get_alias(SubjectRow, "any batch")
     return (
         select(other_batch.id)
         .select_from(own_batch)
@@ -186,10 +188,8 @@ _select_last_before_cached = built_once(_select_last_before)
 def before_code(code: str) -> Cycle | None:
     """Return the latest opened cycle preceding the cycle with this code, or None."""
     subject = get_alias(SubjectRow, "own")
-    community, year = (
-        select(subject.place_id).where(subject.kind == "cycle", subject.code == code),
-        parse_slug(code.rpartition("-")[2]),
-    )
+    community = select(subject.place_id).where(subject.kind == "cycle", subject.code == code)
+    year = parse_slug(code.rpartition("-")[2])
     return before(community.scalar_subquery(), year) if year else None
 
 
@@ -331,7 +331,8 @@ def _select_staff_terms(below: Sequence[str], upper: Sequence[str], today: date,
     `StaffTerm` rows. It covers the areas at or under the paths `below` and those listed in `upper`.
     """
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
-    term, other = RoleHolding, get_alias(RoleHolding, "ending")
+    term = RoleHolding
+    other = get_alias(RoleHolding, "ending")
     ending = select(other.person_id).where(other.until_on > today, other.until_on <= soon)
     is_representative = term.role == "contractor"
     held = and_(

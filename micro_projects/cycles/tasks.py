@@ -51,7 +51,8 @@ def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
 
     Administrators get tasks; other staff get informational items.
     """
-    paths, today = actor.paths(*TOLD), now.astimezone(ZONE).date()
+    paths = actor.paths(*TOLD)
+    today = now.astimezone(ZONE).date()
     if not paths:
         return []
     rows = queries.list_staff_terms(paths, today)

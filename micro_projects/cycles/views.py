@@ -155,7 +155,8 @@ def plan_post(place: str) -> Any:
 
 def _render_preview(form: PlanCycle, community: Place) -> str:
     """Render the preview of the planned cycle, highlighting changed rules."""
-    ruleset, before = form.pack(), _find_previous(form, community)
+    ruleset = form.pack()
+    before = _find_previous(form, community)
     return render_template(
         "cycles/preview.html",
         earliest=schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now()),
@@ -172,7 +173,8 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
 @allow("cycle.open")
 def opening(place: str, year: Slug) -> Any:
     """Show the officer the rules and dates that opening the cycle will publish."""
-    community, cycle = place_queries.community(place), queries.cycle(place, year)
+    community = place_queries.community(place)
+    cycle = queries.cycle(place, year)
     before = queries.before(community.id, year)
     require(may(get_actor(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
     return render_template(

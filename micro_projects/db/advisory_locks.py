@@ -12,8 +12,10 @@ from functools import partial
 from sqlalchemy import func, select
 from sqlalchemy.engine import Engine
 
-ACTS, CLOCK, SIGNER = 0x3A3A5, 0x3A3A6, 0x3A3A7
-"""Advisory lock ids for writes, the scheduler and the signer. See `postgresql.acquire_write_lock` for the first."""
+# Advisory lock ids for writes, the scheduler and the signer. See `postgresql.acquire_write_lock` for the first.
+ACTS = 0x3A3A5
+CLOCK = 0x3A3A6
+SIGNER = 0x3A3A7
 
 
 @contextmanager

@@ -43,7 +43,8 @@ def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> No
     """
     if not rows:
         return
-    connection, table = db.session.connection(), cast(Table, model.__table__)
+    connection = db.session.connection()
+    table = cast(Table, model.__table__)
     assert set(columns.split()) <= set(table.c.keys())
     names = [connection.dialect.identifier_preparer.quote(name) for name in columns.split()]
     if connection.dialect.name == "sqlite":
@@ -59,10 +60,8 @@ def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> No
         if rows[batched_count:]:
             connection.exec_driver_sql(insert_sql + placeholders, rows[batched_count:])
         return
-    copy_sql, failure = (
-        f"COPY {table.name} ({', '.join(names)}) FROM STDIN",
-        connection.dialect.loaded_dbapi.Error,
-    )
+    copy_sql = f"COPY {table.name} ({', '.join(names)}) FROM STDIN"
+    failure = connection.dialect.loaded_dbapi.Error
     try:
         cursor: Any = connection.connection.cursor()
         with cursor, cursor.copy(copy_sql) as copy:

@@ -46,14 +46,16 @@ def _configure_connection(connection: Any, record: Any) -> None:
 def _emit_begin(connection: Connection) -> None:
     """Emit the BEGIN statement that suits the connection's execution options."""
     options = connection.get_execution_options()
-    write, is_sqlite = bool(options.get("write")), connection.dialect.name == "sqlite"
+    write = bool(options.get("write"))
+    is_sqlite = connection.dialect.name == "sqlite"
     if options.get("alone") and (is_sqlite or connection.connection.direct):
         return
     if is_sqlite:
         sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
-        direct, one_moment = connection.connection.direct, options.get("one_moment", has_request_context())
+        direct = connection.connection.direct
+        one_moment = options.get("one_moment", has_request_context())
         connection.exec_driver_sql(_import_postgresql().begin(write, direct=direct, one_moment=one_moment))
 
 

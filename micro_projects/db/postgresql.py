@@ -161,7 +161,8 @@ class Connection(psycopg.Connection[Any]):
 
     def commit(self) -> None:
         """Commit. If the connection is lost, reconnect and treat a transaction that did commit as a success."""
-        transaction, self.turn = self.turn, None
+        transaction = self.turn
+        self.turn = None
         try:
             super().commit()
         except psycopg.Error:

@@ -35,10 +35,8 @@ def add_check_trigger(
     """
     if when == "UPDATE" and name.endswith(_FREEZING) and user_text.list_columns(table):
         unless_masking = f"AND NOT ({_build_masking_sql(table)})"
-        sqlite_if, postgres_if = (
-            f"({sqlite_if}) {unless_masking}",
-            f"({postgres_if or sqlite_if}) {unless_masking}",
-        )
+        postgres_if = f"({postgres_if or sqlite_if}) {unless_masking}"
+        sqlite_if = f"({sqlite_if}) {unless_masking}"
     column_clause = f" OF {columns}" if columns else ""
     message = f"{name} refused"
     returned = "OLD" if when == "DELETE" else "NEW"

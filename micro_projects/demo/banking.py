@@ -75,7 +75,8 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
 
     A `fee` is left unmatched, to demonstrate a discrepancy.
     """
-    finance, today = stage.by("finance"), stage.clock.at.astimezone(ZONE).date()
+    finance = stage.by("finance")
+    today = stage.clock.at.astimezone(ZONE).date()
     with stage.app.app_context():
         file, without_code = _build_statement_csv(today, fee)
     preview = finance.submit(
@@ -98,7 +99,8 @@ def _build_statement_csv(today: date, fee: Money) -> tuple[bytes, list[tuple[int
     movements = sorted(
         ledger_queries.movements(place.path), key=lambda movement: movement.on if not movement.code else today
     )
-    rows, without_code = [], []
+    rows = []
+    without_code = []
     for number, movement in enumerate(movements, 1):
         balance += movement.amount
         if not movement.code:

@@ -27,7 +27,8 @@ def vote(stage: Stage, code: str, choices: list[str]) -> None:
 
 def _vote_by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
     """Demo step: print voting letters for `voters` and cast a vote with the first code."""
-    worker, letters_url = stage.by("worker1"), f"/rounds/{code}/letters"
+    worker = stage.by("worker1")
+    letters_url = f"/rounds/{code}/letters"
     voting_codes = []
     for household, entry in voters:
         page = worker.submit(letters_url, "/find", household=household)
@@ -40,7 +41,8 @@ def _vote_by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choi
 
 def _vote_at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str]) -> None:
     """Demo step: open a booth, check the voter in and cast their vote with the one-time code."""
-    worker, local = stage.by("worker1"), stage.clock.at.astimezone(ZONE)
+    worker = stage.by("worker1")
+    local = stage.clock.at.astimezone(ZONE)
     shift = worker.submit(
         f"/rounds/{code}/booths",
         venue="南门岗亭旁",

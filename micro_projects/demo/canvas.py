@@ -6,10 +6,21 @@ from io import BytesIO
 
 from PIL import Image, ImageDraw
 
-INK, WHITE, GREY, STONE = "#2f3b4a", "#fbfaf6", "#8d98a3", "#d9d5cb"
-RED, YELLOW, GREEN, BLUE = "#d9604c", "#f4c552", "#5c9e6e", "#3f7cac"
-WOOD, WALL, GLASS, SKIN = "#b9814f", "#f0dfc2", "#a9d0e6", "#f0c4a0"
-SKY, GRASS, ROAD = "#d8ecf5", "#b3d49a", "#6e7883"
+INK = "#2f3b4a"
+WHITE = "#fbfaf6"
+GREY = "#8d98a3"
+STONE = "#d9d5cb"
+RED = "#d9604c"
+YELLOW = "#f4c552"
+GREEN = "#5c9e6e"
+BLUE = "#3f7cac"
+WOOD = "#b9814f"
+WALL = "#f0dfc2"
+GLASS = "#a9d0e6"
+SKIN = "#f0c4a0"
+SKY = "#d8ecf5"
+GRASS = "#b3d49a"
+ROAD = "#6e7883"
 _PIXELS = 12
 """Per unit. The picture is halved when saved, which smooths its edges."""
 
@@ -101,7 +112,8 @@ class Canvas:
     def railing(self, colour: str, x: float, y: float, length: float, fall: float, posts: int) -> None:
         """Draw a railing that descends by `fall` over its length."""
         for n in range(posts):
-            left, foot = x + length * n / (posts - 1), y + fall * n / (posts - 1)
+            left = x + length * n / (posts - 1)
+            foot = y + fall * n / (posts - 1)
             self.line(colour, 1, left, foot, left, foot - 14)
         for height in (14, 8):
             self.line(colour, 1.4, x, y - height, x + length, y + fall - height)

@@ -20,7 +20,8 @@ def debate(stage: Stage, code: str) -> None:
     _submit_motion_action(stage, code, "council03", "/second")
     _submit_motion(stage, code, "council04", AMENDED, "amendment")
     _submit_motion_action(stage, code, "council05", "/second")
-    chair, moderator = f"/sessions/{code}/chair", stage.by("moderator")
+    chair = f"/sessions/{code}/chair"
+    moderator = stage.by("moderator")
     page = moderator.submit(chair, "/call", form="open")
     record(stage, code, page, (13, 1, 1))
     _submit_motion_action(stage, code, "council06", "/ask-secret")

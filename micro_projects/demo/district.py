@@ -40,7 +40,8 @@ def play_last_year(stage: Stage, present: datetime) -> None:
         found(at, password)
         for cast in (GUIYUAN, MEILIN, ZHUYUAN):
             found_another(cast, at, password)
-    start, year = stage.clock.at, _get_cycle_start(LIANHUA, present).year - 1
+    start = stage.clock.at
+    year = _get_cycle_start(LIANHUA, present).year - 1
     stories: list[tuple[Cast, datetime, side_by_side.Story]] = [
         (LIANHUA, start, lambda part: Year(part, year).play())
     ]

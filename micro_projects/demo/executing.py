@@ -43,8 +43,9 @@ FIRMS = {
 TIED = "council09"
 """The council member who has a conflict of interest with one bidder."""
 VOLUNTEERS = [f"resident{n:02d}" for n in range(40, 48)]
-FIRST, LAST = 60, 40
-"""The two milestones' weights."""
+# The two milestones' weights.
+FIRST = 60
+LAST = 40
 QUOTED = ((97, 99, 96), (93, 99, 95), (98, 99, 92), (94, 97, 96), (96, 98, 93))
 """The three bids for each project, as percentages of its approved amount."""
 PAUSE = timedelta(hours=2)
@@ -317,7 +318,8 @@ def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
         },
         alt=f"{work.title}第{number}个节点完成后的现场",
     )
-    page, line = stage.by(login).get(f"{path}/deliver"), {}
+    page = stage.by(login).get(f"{path}/deliver")
+    line = {}
     if "lines-0-title" in page.form("/deliver").offered:  # a service or goods
         today = stage.clock.at.astimezone(ZONE).date().isoformat()
         line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
@@ -393,7 +395,8 @@ def inspect_items(stage: Stage, work: Work, *, fault: bool) -> None:
     """Demo step: inspect all acceptance items; with `fault`, fail the first, have it rectified and inspect it
     again.
     """
-    supervisor, path = stage.by(work.supervisors[0]), f"/projects/{work.code}/acceptance"
+    supervisor = stage.by(work.supervisors[0])
+    path = f"/projects/{work.code}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
     items = sorted(listed.form("/cosign").choices, key=lambda name: int(name.removeprefix("item")))
     wrong = items[0] if fault else ""
@@ -477,7 +480,8 @@ def release_retention(stage: Stage, code: str) -> None:
     """Demo step: advance to the end of a project's warranty and pay out its retention (X11)."""
     with stage.app.app_context():
         project = project_queries.project(code)
-        until, retention = project.retention_until, funds_queries.balance(project.id, "retention")
+        until = project.retention_until
+        retention = funds_queries.balance(project.id, "retention")
         login = awarded(stage, code)[0]
         number = 1 + len(project_queries.payments(project.id))
     if until is None or not retention:

@@ -60,7 +60,8 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
 
     That is the case with PostgreSQL, S3 storage, a fixed clock or shared keys, which the demo's keys would replace.
     """
-    settings, engine = app.extensions["settings"], db.engine
+    settings = app.extensions["settings"]
+    engine = db.engine
     clock: Clock = app.extensions["clock"]
     if (
         engine.dialect.name != "sqlite"
@@ -72,7 +73,8 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
         return False
     marker = _mark_fill_started(settings)
     forget(engine)
-    database, files = Path(str(engine.url.database)), Path(settings.storage_url)
+    database = Path(str(engine.url.database))
+    files = Path(settings.storage_url)
     clock.set(snapshot.unpack(settings.home, {snapshot.DATABASE: database, snapshot.FILES: files}))
     app.extensions["vault"] = Vault.at(settings.keys)
     migrate()
@@ -86,7 +88,8 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
 def go_on(app: Flask) -> None:
     """Resume the demo's clock from the scheduler's last tick, so time stands still while it is not served."""
     home: Path = app.extensions["settings"].home
-    clock, tick_marker = app.extensions["clock"], home / TICK_MARK
+    clock = app.extensions["clock"]
+    tick_marker = home / TICK_MARK
     moving.forget(home)
     if isinstance(clock, StoredOffsetClock) and clock.file.exists() and tick_marker.exists():
         clock.set(_read_last_tick_time(clock, tick_marker))
@@ -94,7 +97,8 @@ def go_on(app: Flask) -> None:
 
 def skip_to(app: Flask, at: datetime) -> None:
     """Advance the demo's own clock to `at`, unless it is already past that time or is fixed."""
-    clock, tick_marker = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
+    clock = app.extensions["clock"]
+    tick_marker = app.extensions["settings"].home / TICK_MARK
     if not isinstance(clock, StoredOffsetClock):
         return
     was_served = tick_marker.exists()
@@ -117,7 +121,8 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
     from micro_projects.demo import district, showcase  # slow to import
     from micro_projects.demo.stage import Stage
 
-    settings, present = app.extensions["settings"], app.extensions["clock"]
+    settings = app.extensions["settings"]
+    present = app.extensions["clock"]
     now = present.now()
     marker = _mark_fill_started(settings)
     clock = ManualClock(district.morning(now - district.BEFORE))

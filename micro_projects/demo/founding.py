@@ -123,7 +123,8 @@ def found(now: datetime, password_hash: str) -> Founded:
 
 def found_another(of: Cast, now: datetime, password_hash: str) -> None:
     """Add another demo community with its staff, council and roll."""
-    name_path, grids = (*_COMMUNITY_NAME_PATH[:2], of.name), range(1, 5)
+    name_path = (*_COMMUNITY_NAME_PATH[:2], of.name)
+    grids = range(1, 5)
     new_places = [
         NewPlace(name_path, of.code, of.name_en, of.address, of.phone),
         *(NewPlace((*name_path, f"第{n}网格"), f"{of.code}-G{n}", f"Grid {n}") for n in grids),

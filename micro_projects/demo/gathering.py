@@ -48,7 +48,8 @@ def hold(stage: Stage, path: str, at: datetime) -> None:
     for login in GUESTS:
         stage.by(login).submit(path, "/sign-up")
     stage.go(at)
-    worker, run = stage.by("worker1"), f"{path}/run"
+    worker = stage.by("worker1")
+    run = f"{path}/run"
     page = worker.submit(run, "/open")
     for _ in GUESTS:
         page = worker.send(page, "/here")

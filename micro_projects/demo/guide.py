@@ -106,7 +106,8 @@ def guide() -> Any:
     if (progress := moving.played(home)) is not None:
         return render_template("demo/progress.html", progress=progress)
     db.session.rollback()  # the skip may have ended after this request began to read
-    casts, failure = _list_casts(), moving.read_failure(home)
+    casts = _list_casts()
+    failure = moving.read_failure(home)
     skipped = request.args.get("skipped", "") if failure is None else ""
     if skipped and (code := request.args.get("proposal")):
         return redirect(url_for("proposals.proposal", code=code), 303)
@@ -124,7 +125,8 @@ def guide() -> Any:
 @allow("people.sign_in")
 def enter_as() -> Any:
     """Sign in as a resident, moderator or auditor, and redirect to where that role has something to do."""
-    casts, role = _list_casts(), request.form.get("demo_role")
+    casts = _list_casts()
+    role = request.form.get("demo_role")
     require(casts and role in ("resident", "moderator", "auditor"), NOT_HERE)
     if role == "resident":
         return _enter_as_resident(casts)
@@ -141,7 +143,8 @@ def enter_as() -> Any:
 
 def _enter_as_resident(casts: list[casting.Cast]) -> Any:
     """Sign in as the resident that the visitor already is or was, and keep the page that they were heading for."""
-    resident, person_id = _recall_resident(), _get_person_id()
+    resident = _recall_resident()
+    person_id = _get_person_id()
     url = same_site(request.form.get("next"), "")
     is_staff = person_id is not None and (resident is None or resident.person_id != person_id)
     if is_staff or urlsplit(url).path in ("/", url_for("demo.guide")):  # a staff page would be refused
@@ -177,7 +180,8 @@ def _find_home(resident: Account | None) -> casting.Cast | None:
 
 def _sign_in(login: str, url: str) -> Any:
     """Redirect to `url` as this account, remembering which resident the visitor was."""
-    account, resident = require_found(people_queries.account(login), NOT_HERE), _recall_resident()
+    account = require_found(people_queries.account(login), NOT_HERE)
+    resident = _recall_resident()
     if account.person_id == _get_person_id():
         return redirect(url, 303)  # a new session would invalidate the forms in other tabs
     remembered = resident.login if resident else ""
@@ -190,7 +194,8 @@ def _sign_in(login: str, url: str) -> Any:
 @allow("people.sign_in")
 def try_it(place: str) -> Any:
     """Become a resident of the community, and redirect to ``next`` or to the page for its current phase."""
-    cast, resident = _get_cast(place), _recall_resident()
+    cast = _get_cast(place)
+    resident = _recall_resident()
     login = resident.login if resident and _find_home(resident) == cast else cast.login(casting.VISITOR)
     return _sign_in(login, same_site(request.form.get("next"), _describe(cast).url))
 

@@ -37,7 +37,9 @@ def draw_receipt(key: str) -> bytes:
 
 def build_invoice_pdf(invoice: InvoiceContents) -> bytes:
     """Return a specimen in the layout of a fully digital invoice (数电票)."""
-    total, tax, day = invoice.total or ZERO, invoice.tax or ZERO, invoice.issued_on
+    total = invoice.total or ZERO
+    tax = invoice.tax or ZERO
+    day = invoice.issued_on
     texts = [
         (215, 40, "电子发票（演示样张，不能报销）"),
         (438, 40, f"发票号码：{invoice.number}"),
@@ -79,7 +81,8 @@ def build_pdf(texts: Sequence[tuple[int, int, str]], qr_text: str) -> bytes:
         _FONT,
         f"<</Length {len(stream)}>>stream\n{stream}\nendstream",
     )
-    body, index = "%PDF-1.4\n", "xref\n0 6\n0000000000 65535 f \n"
+    body = "%PDF-1.4\n"
+    index = "xref\n0 6\n0000000000 65535 f \n"
     for number, content in enumerate(objects, 1):
         index += f"{len(body):010d} 00000 n \n"
         body += f"{number} 0 obj\n{content}\nendobj\n"

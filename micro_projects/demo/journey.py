@@ -65,7 +65,8 @@ def describe_journey(proposal: Proposal, now: datetime) -> Journey:
     """Return what to tell a proposal's author."""
     position = phases.locate_proposal(proposal, now)
     offers = [*_offer_actions(proposal, position, now), *_offer_answers(proposal)]
-    place, label = position.batch.url_args["place"], STATES[proposal.state]
+    place = position.batch.url_args["place"]
+    label = STATES[proposal.state]
     return Journey(proposal, str(place), _choose_sentence(proposal), label, offers, position.phase != "ended")
 
 
@@ -79,7 +80,8 @@ def _choose_sentence(proposal: Proposal) -> str:
 
 def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime) -> Iterator[Offer]:
     """Yield what the author can do in the present phase, the most important first."""
-    phase, followed = position.phase, position.proposal or proposal
+    phase = position.phase
+    followed = position.proposal or proposal
     if proposal.state == "draft":
         yield N_("写完并提交"), f"/proposals/{proposal.code}/edit"
     notice = phases.find_notice(followed, phase)

@@ -62,7 +62,8 @@ def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
 
 def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
     """Demo step: check `present` members in to the session, one of them online."""
-    chair, moderator = f"/sessions/{code}/chair", stage.by("moderator")
+    chair = f"/sessions/{code}/chair"
+    moderator = stage.by("moderator")
     moderator.submit(chair, f"/sessions/{code}/begin")
     page = moderator.get(chair)
     form = page.form(f"/sessions/{code}/attendance")
@@ -74,7 +75,8 @@ def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
 
 def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None) -> None:
     """Demo step: open and vote on each remaining agenda item."""
-    moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
+    moderator = stage.by("moderator")
+    chair = f"/sessions/{code}/chair"
     while True:
         page = moderator.get(chair)
         open_url = first(page, f"/sessions/{code}/items/", "/open")
@@ -118,7 +120,9 @@ def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
 
 def speak(stage: Stage, code: str) -> Page:
     """Demo step: have two members request and get the floor; return the chair's page."""
-    moderator, chair, seat = stage.by("moderator"), f"/sessions/{code}/chair", f"/sessions/{code}/seat"
+    moderator = stage.by("moderator")
+    chair = f"/sessions/{code}/chair"
+    seat = f"/sessions/{code}/seat"
     for login in ("council02", "council03"):
         page = stage.by(login).get(seat)
         if first(page, f"/sessions/{code}/speeches", ""):
@@ -135,7 +139,8 @@ def speak(stage: Stage, code: str) -> Page:
 def give_reason(stage: Stage, code: str, page: Page) -> Page:
     """Demo step: minute a member's view of the open item, if it is in `REASONS`; return the chair's page."""
     motion = re.search(r"动议：同意提案[^《]*《([^》]+)》[^。]*交付", page.text)
-    moderator, speeches = stage.by("moderator"), f"/sessions/{code}/speeches"
+    moderator = stage.by("moderator")
+    speeches = f"/sessions/{code}/speeches"
     if not motion or motion[1] not in REASONS or not first(page, speeches, "/speeches"):
         return page
     members = page.form(speeches).choices["member"]
@@ -162,7 +167,8 @@ def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
 
 def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
     """Demo step: record the (yes, no, abstain) counts for the motion being voted on and declare the result."""
-    moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
+    moderator = stage.by("moderator")
+    chair = f"/sessions/{code}/chair"
     votes_url = first(page, f"/sessions/{code}/motions/", "/votes")
     if votes_url is None:
         return  # too few members remain, so the item was passed on

@@ -25,8 +25,9 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
-PROGRESS, STUCK = "demo_progress", "demo_stuck"
-"""Files in the home folder: the running simulation's log, and the log of one that failed."""
+# Files in the home folder: the running simulation's log, and the log of one that failed.
+PROGRESS = "demo_progress"
+STUCK = "demo_stuck"
 FAILURE = "demo_failure.json"
 """A file in the home folder with the community and the reason of a failed simulation."""
 CLOCK_SET = Refusal(

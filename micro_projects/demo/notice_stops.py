@@ -58,12 +58,14 @@ def finish(stage: Stage, cycle_code: str) -> None:
     """Demo step: answer visitors' objections to a cycle's pending notice and wait until it takes effect."""
     if (pending := find_pending(stage.app, cycle_code)) is None:
         return
-    code, worker = pending[0], stage.by("worker1")
+    code = pending[0]
+    worker = stage.by("worker1")
     post(stage, code)
     _answer_objections(stage, code)
     with stage.app.app_context():
         notice = log_queries.notice(code)
-        ends, in_force = notice.ends_at, notice.gate_confirmed_at
+        ends = notice.ends_at
+        in_force = notice.gate_confirmed_at
     assert ends is not None
     assert in_force is not None
     stage.go(max(stage.clock.at, ends + timedelta(hours=9)))
@@ -84,7 +86,8 @@ def _answer_objections(stage: Stage, notice_code: str) -> None:
     with stage.app.app_context():
         waiting = db.session.execute(query).all()
     for code, state, login in waiting:
-        handler, path = stage.by(login.removeprefix(stage.cast.mark)), f"/objections/{code}"
+        handler = stage.by(login.removeprefix(stage.cast.mark))
+        path = f"/objections/{code}"
         if state == "received":
             handler.submit(path, "/acknowledge")
         handler.submit(path, "/decide", outcome="rejected", answer=ANSWER)

@@ -12,8 +12,10 @@ from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import RoundVoter
 
-READ_FIRST, READ_SECOND, SETTLED = ("1 2", "2", "1"), ("1 2", "2", "0"), "1"
-"""The marks typed for each ballot; the last differs between the two entries."""
+# The marks typed for each ballot; the last differs between the two entries.
+READ_FIRST = ("1 2", "2", "1")
+READ_SECOND = ("1 2", "2", "0")
+SETTLED = "1"
 
 
 def without_account(round_id: int, most: int, after: int = 0) -> list[tuple[str, str]]:
@@ -32,7 +34,8 @@ def without_account(round_id: int, most: int, after: int = 0) -> list[tuple[str,
 
 def hand_in(stage: Stage, code: str) -> None:
     """Demo step: print paper ballots, issue them to three voters and register their stubs."""
-    worker, paper = stage.by("worker1"), f"/rounds/{code}/paper"
+    worker = stage.by("worker1")
+    paper = f"/rounds/{code}/paper"
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, len(READ_FIRST))
     sheets = len(voters)

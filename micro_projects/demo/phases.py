@@ -67,7 +67,8 @@ class Position:
     @property
     def url(self) -> str:
         """The page on which a resident can take part."""
-        base, proposal = "/c/{place}/{year}".format(**self.batch.url_args), self.proposal
+        base = "/c/{place}/{year}".format(**self.batch.url_args)
+        proposal = self.proposal
         if self.phase == "proposing":
             return f"{base}/proposals/new"
         if proposal is None:
@@ -142,7 +143,8 @@ def locate_batch(batch: Cycle, now: datetime) -> Position:
 
 def locate_proposal(proposal: Proposal, now: datetime) -> Position:
     """Return a proposal's position, or its batch's if the proposal has dropped out."""
-    batch, phase = proposal_queries.cycle_of(proposal), find_phase(proposal)
+    batch = proposal_queries.cycle_of(proposal)
+    phase = find_phase(proposal)
     if phase == "ended" and proposal.state != "approved":
         return locate_batch(batch, now)
     return Position(batch, phase, proposal)

@@ -101,7 +101,8 @@ def _vote_on_second_batch(stage: Stage, present: datetime) -> None:
     batch.propose(ON_BALLOT)
     _screen_proposals(stage, list(batch.codes))
     _prepare_ballot(batch)
-    round_code, choices = f"{batch.code}-R1", list(batch.codes)
+    round_code = f"{batch.code}-R1"
+    choices = list(batch.codes)
     stage.until(lambda: resolving.state_of(stage, round_code) == "open", 60, f"round {round_code} opens")
     for number, login in enumerate(resolving.VOTERS[: district.VOTED]):
         resolving.cast(stage, round_code, login, [choices[number % len(choices)]])
@@ -132,7 +133,8 @@ def _open_next_batch(stage: Stage, cut_off: datetime) -> Year:
         f"{batch.base}/batches/new", cut_off=f"{cut_off.astimezone(ZONE):%Y-%m-%d}"
     )
     stage.step("C1", "沿用规则开启下一批", page)
-    batch.base, batch.code = page.path, f"{batch.place}-{page.path.rpartition('/')[2]}"
+    batch.base = page.path
+    batch.code = f"{batch.place}-{page.path.rpartition('/')[2]}"
     return batch
 
 

@@ -74,10 +74,8 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
     batch.decide()
     counts_at_approval = _count_submissions(stage)
     small_purchase.settle(stage, batch.proposals[0])
-    to_approval, to_settlement = (
-        counts_at_approval - counts_at_opening,
-        _count_submissions(stage) - counts_at_approval,
-    )
+    to_approval = counts_at_approval - counts_at_opening
+    to_settlement = _count_submissions(stage) - counts_at_approval
     counts_before_repair = _count_submissions(stage)
     small_purchase.settle_repair(stage, batch.proposals[-1])
     repair_counts = _count_submissions(stage) - counts_before_repair

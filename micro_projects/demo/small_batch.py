@@ -28,7 +28,9 @@ class SmallBatch:
 
     def __init__(self, stage: Stage, cut_off: date = CUT_OFF, ideas: Sequence[Idea] = SMALL_IDEAS) -> None:
         """Prepare the script for the community of `stage`, whose clock should stand at 09:00."""
-        self.start, self.cut_off, self.ideas = stage.clock.at.astimezone(ZONE), cut_off, ideas
+        self.start = stage.clock.at.astimezone(ZONE)
+        self.cut_off = cut_off
+        self.ideas = ideas
         self.stage = stage
         self.place = stage.cast.code
         self.code = f"{self.place}-{self.start.year}"
@@ -37,7 +39,8 @@ class SmallBatch:
 
     def open_year(self) -> None:
         """Adopt and disclose the year's rules (C1)."""
-        stage, moderator = self.stage, self.stage.by("moderator")
+        stage = self.stage
+        moderator = self.stage.by("moderator")
         plan = moderator.submit(
             f"/c/{self.place}/cycles/new",
             year=str(self.start.year),
@@ -52,7 +55,8 @@ class SmallBatch:
 
     def collect_proposals(self) -> None:
         """Have residents propose and five neighbours support each, then advance to the Monday after the cut-off."""
-        stage, last_morning = self.stage, midnight(self.cut_off, ZONE) + timedelta(hours=9)
+        stage = self.stage
+        last_morning = midnight(self.cut_off, ZONE) + timedelta(hours=9)
         stage.go(last_morning)
         for number, idea in enumerate(self.ideas, 1):
             code = proposing.propose(stage, self.base, f"resident{number:02d}", idea)
@@ -62,7 +66,8 @@ class SmallBatch:
 
     def decide(self) -> None:
         """Take the proposals through screening, discussion, one session and the three notices to approval (P4–P14)."""
-        stage, officer = self.stage, self.stage.by("officer")
+        stage = self.stage
+        officer = self.stage.by("officer")
         prices = {f"{code}-price": "4500" for code in self.proposals[1:2]}
         risk = {"risk-who": "社区工作站", **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS}}
         works = self._build_works_conditions()
@@ -96,7 +101,8 @@ class SmallBatch:
 
     def _meet_after(self, kind: str) -> str:
         """Call a session while a notice runs, hold it on the afternoon the notice clears, and return its URL."""
-        stage, notice = self.stage, f"{self.code}-{kind}"
+        stage = self.stage
+        notice = f"{self.code}-{kind}"
         stage.go(stage.clock.at + timedelta(minutes=5))
         with stage.app.app_context():
             clears_at = log_queries.notice(notice).gate_confirmed_at
@@ -116,7 +122,9 @@ class SmallBatch:
 
     def _record_meeting(self, session: str, starts_at: datetime) -> None:
         """Enter a meeting after it has ended, and have a second attendee confirm the record."""
-        stage, moderator, ends_at = self.stage, self.stage.by("moderator"), starts_at + timedelta(hours=1)
+        stage = self.stage
+        moderator = self.stage.by("moderator")
+        ends_at = starts_at + timedelta(hours=1)
         stage.go(ends_at + timedelta(minutes=30))
         page = moderator.get(f"{session}/paper")
         members = page.form("/paper").choices["present"]

@@ -103,7 +103,8 @@ def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
     with stage.app.app_context():
         buyer = find_paying_bodies(project_queries.project(work.code).path)[-1].name
     for row, (seller, title, percent) in enumerate(EXPENSES):
-        number, total = make_number(f"{work.code}/{row}", day.year), Money(work.approved.fen * percent // 100)
+        number = make_number(f"{work.code}/{row}", day.year)
+        total = Money(work.approved.fen * percent // 100)
         invoice = InvoiceContents(number, day, total, seller=seller, buyer=buyer, items=(title,))
         files[f"receipts-{row}-scan"] = ("invoice.pdf", build_invoice_pdf(invoice), "application/pdf")
     page = stage.by("worker1").submit(

@@ -22,7 +22,9 @@ from micro_projects.demo.positions import STANDS
 FILE = Path(__file__).with_name("snapshot.tar.xz")
 PASSWORD = "micro-projects-demo"
 """The password of every demo account."""
-DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
+DATABASE = "micro-projects.sqlite3"
+KEYS = "keys"
+FILES = "files"
 LEFT = "left.json"
 """The archive member that holds the snapshot's end time and script hash."""
 _NON_SCRIPT_MODULES = (
@@ -113,7 +115,8 @@ def _list_stored_files(home: Path) -> Iterator[tuple[str, Path]]:
 def _build_tar_header(name: str, size: int) -> tarfile.TarInfo:
     """Return a tar header without the packer's owner and dates."""
     entry = tarfile.TarInfo(name)
-    entry.size, entry.mode = size, 0o600
+    entry.size = size
+    entry.mode = 0o600
     return entry
 
 

@@ -268,10 +268,8 @@ class _PageParser(HTMLParser):
 
     def _control(self, tag: str, attributes: dict[str, str], raw: dict[str, str | None]) -> None:
         """Record an input or button, with its default value, on the current form."""
-        name, kind = (
-            attributes.get("name", ""),
-            attributes.get("type", "submit" if tag == "button" else "text"),
-        )
+        name = attributes.get("name", "")
+        kind = attributes.get("type", "submit" if tag == "button" else "text")
         if not name:
             return
         self._offer(name)

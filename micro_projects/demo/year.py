@@ -183,7 +183,8 @@ class Year:
 
     def decide(self) -> None:
         """Demo step: simulate the residents' vote, then adoption, the last public notice and approval (P11–P14)."""
-        stage, code = self.stage, f"{self.code}-R1"
+        stage = self.stage
+        code = f"{self.code}-R1"
         ballot_ideas = {
             proposal_code: self.codes[proposal_code]
             for state in ("advanced", "on_ballot")

@@ -80,7 +80,8 @@ def succeed(why: str | None) -> None:
     """
     if why is None:
         raise click.UsageError("say --lost-key or --restored")
-    folder, address = _require_private_key_folder(), current_app.extensions["settings"].base_url
+    folder = _require_private_key_folder()
+    address = current_app.extensions["settings"].base_url
     begin = signing_succession.after_loss if why == "lost_key" else signing_succession.after_restore
     successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
     click.echo(f"started the successor log {successor.code}; its key is generated when it is first signed")

@@ -40,7 +40,9 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import merkle
 from micro_projects.web.i18n.messages import format_message
 
-GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
+GATES = "2 gates"
+LOG = "10 log"
+DISCLOSED = "12 disclosed"
 Parts = dict[int, dict[str, ContentPart]]
 AT_ONCE = 1_000
 """The number of log entries loaded per batch."""

@@ -68,9 +68,11 @@ class _ConflictCheckQueue:
         The queue is refilled hourly and after each audited action. A handler stays in it until no such objection is
         left.
         """
-        is_first_run, since = self.since is None, (now.date(), now.hour, newest_act(now))
+        is_first_run = self.since is None
+        since = (now.date(), now.hour, newest_act(now))
         if since != self.since:
-            self.since, self.left = since, [*dict.fromkeys([*self.left, *conflict_queries.handlers()])]
+            self.since = since
+            self.left = [*dict.fromkeys([*self.left, *conflict_queries.handlers()])]
         conflicts = {
             handler_id: conflict_queries.list_conflicted_objections(handler_id)
             for handler_id in self.left[: None if is_first_run else HANDLERS_IN_A_TICK]
@@ -144,7 +146,8 @@ def outages(now: datetime) -> Iterator[Due]:
 def after_outage(due: Due, now: datetime) -> None:
     """Extend a notice's period to make up for an outage."""
     notice_id, outage_id = map(int, due.key.split(":"))
-    notice, outage = db.session.get_one(Notice, notice_id), db.session.get_one(Outage, outage_id)
+    notice = db.session.get_one(Notice, notice_id)
+    outage = db.session.get_one(Outage, outage_id)
     extension_actions.after_outage(CLOCK_ACTOR, notice, outage, now)
 
 

@@ -160,7 +160,8 @@ def report_form(code: str) -> Any:
 def report(code: str) -> Any:
     """Record that a notice was posted on a board, with the uploaded photo."""
     page = page_queries.load_notice_page(code)
-    notice_row, form = page.notice, build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack)
+    notice_row = page.notice
+    form = build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack)
 
     def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""

@@ -55,7 +55,8 @@ def import_ledger(
             plan = plan_import(ledger, communities)  # someone else may have imported meanwhile
             actions.import_projects(by, plan, at)
         remember_choices(LEDGER, choices, plan.read.layouts)
-    verb, running = "would import" if check else "imported", plan.count_running()
+    verb = "would import" if check else "imported"
+    running = plan.count_running()
     click.echo(
         f"{verb} {len(plan.new)} projects ({len(plan.new) - running} ended, {running} running); "
         f"{plan.known} already there"

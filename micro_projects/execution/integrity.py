@@ -32,7 +32,10 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds.models import Allocation, Round, RoundProject
 
-LEDGER, PEOPLE, ONCE, STUCK = "8 ledger", "9 three people", "13 once", "14 stuck"
+LEDGER = "8 ledger"
+PEOPLE = "9 three people"
+ONCE = "13 once"
+STUCK = "14 stuck"
 BEHIND = {"project.contract": "E1", "project.begin_settling": "E3"}
 _COUNTED_AS = {
     ("correct", "contracted"): "contract",
@@ -248,7 +251,8 @@ def payments() -> Iterator[Finding]:
 
 def work() -> Iterator[Finding]:
     """Yield findings for milestones and acceptances that were not checked by independent people."""
-    milestone, acceptance = Milestone, Acceptance
+    milestone = Milestone
+    acceptance = Acceptance
     passed = exists().where(
         MilestoneCheck.milestone_id == milestone.id,
         MilestoneCheck.kind == "verification",

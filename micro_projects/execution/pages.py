@@ -49,7 +49,8 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     """
     actor = get_actor_or_none()
     page = page_queries.load_project_page(code, actor.id if actor else 0, brief=True, with_background=True)
-    project, contract = page.project, page.contract
+    project = page.project
+    contract = page.contract
     holds = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
     contractor_left = page.debts or project.state == "terminated" or (contract and contract.ended_at)
@@ -148,12 +149,10 @@ def _compute_accrued_penalty(page: page_queries.ProjectPage, now: datetime) -> t
 
 def _build_money_flow(page: page_queries.ProjectPage) -> dict[str, Any]:
     """Return the data for a project's money flow chart: sources, approved, contracted, paid and returned."""
-    balances, contracted, contributed, added = (
-        page.balances,
-        page.contracted_now,
-        page.contributed,
-        page.supplements,
-    )
+    balances = page.balances
+    contracted = page.contracted_now
+    contributed = page.contributed
+    added = page.supplements
     first_label = {
         (False, False): _("立项金额"),
         (False, True): _("立项金额和变更追加"),
@@ -194,7 +193,9 @@ def describe_task(wait: ProjectTask, now: datetime, purchase: str = "") -> dict[
 
 def list_stages(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     """Return a project's main stages with their dates and status, for the plan page."""
-    project, contract, acceptance = whole.project, whole.contract, whole.acceptance
+    project = whole.project
+    contract = whole.contract
+    acceptance = whole.acceptance
     opened = whole.procurement.opened_at if whole.procurement else None
     accepted = acceptance.confirmed_at if acceptance else None
     settled = whole.settlement.at if whole.settlement else None

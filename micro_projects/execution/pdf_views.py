@@ -58,7 +58,8 @@ def _build_heading_rows(page: ProjectPage) -> list[tuple[Any, Any]]:
 
 def _build_contract_summary(page: ProjectPage) -> Document:
     """Build the printable summary of a project's contract."""
-    contract, project = _require_contract(page), page.project
+    contract = _require_contract(page)
+    project = page.project
     milestones = queries.milestones(contract.id)
     columns = [
         (_("节点"), "text"),
@@ -150,7 +151,8 @@ def _build_variations_table(contract: Contract) -> list[Data]:
 
 def _build_acceptance_checklist(page: ProjectPage) -> Document:
     """Build the printable blank acceptance checklist for a project."""
-    contract, project = _require_contract(page), page.project
+    contract = _require_contract(page)
+    project = page.project
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
     recipients = {"works": [_("管养单位")], "goods": [_("保管人")], "service": []}[project.paperwork]
     items = [

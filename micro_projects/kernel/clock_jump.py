@@ -62,7 +62,8 @@ class ClockJumpDetector:
 
         `synchronised` returns whether the clock is NTP-synchronised, in which case jumps are ignored.
         """
-        self._file, self._synchronised = file, synchronised
+        self._file = file
+        self._synchronised = synchronised
 
     def leapt(self, now: datetime) -> timedelta | None:
         """Return how far the system clock jumped since the last recorded reading, or None if the jump is small, the

@@ -42,7 +42,8 @@ def _spell_yuan(number: int) -> str:
 
 def _spell_group(number: int) -> str:
     """Return a number below 10,000 in Chinese financial numerals."""
-    text, skipped = "", False
+    text = ""
+    skipped = False
     for place in range(3, -1, -1):
         digit = number // 10**place % 10
         if digit:

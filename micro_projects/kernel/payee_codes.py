@@ -1,6 +1,7 @@
 """Our own codes for payees that have no unified social credit code."""
 
-STAFF_PREFIX, LOCAL_PREFIX = "STAFF-", "LOCAL-"
+STAFF_PREFIX = "STAFF-"
+LOCAL_PREFIX = "LOCAL-"
 
 
 def get_official_code(code: str | None) -> str:

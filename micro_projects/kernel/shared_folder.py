@@ -30,7 +30,8 @@ def check_start(shared: str, home: Path) -> None:
     """Raise `OSError` if starting would generate new keys although this server has, or has seen, the district's
     keys elsewhere.
     """
-    keys, local_keys = Path(shared or home, "keys"), home / "keys"
+    keys = Path(shared or home, "keys")
+    local_keys = home / "keys"
     if keys.is_dir():
         return
     for mark in sorted(home.glob("shared_seen_*")):

@@ -26,7 +26,8 @@ def unpacks_until(last: str) -> Callable[[T], T]:
 def _shortened(whole: Any, last: str) -> type:
     """Return a subclass of the named tuple `whole` whose tuple part ends at the field `last`."""
     length = whole._fields.index(last) + 1
-    first, later = whole._fields[:length], whole._fields[length:]
+    first = whole._fields[:length]
+    later = whole._fields[length:]
 
     def cut(cls: Any, values: Any) -> Any:
         """Create the shortened named tuple from all field values, storing the later ones outside the tuple."""

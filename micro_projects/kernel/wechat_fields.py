@@ -31,7 +31,8 @@ def parse_fields(setting: str) -> dict[str, str]:
         if not (match := _FIELD.fullmatch(item)):
             raise ValueError(f"is wrong at {item!r}; give names such as thing1 time2, separated by spaces")
         name, kind, value = match.groups()
-        sources, length = _SOURCES.get(kind, ()), _LENGTHS.get(kind, THING_LENGTH)
+        sources = _SOURCES.get(kind, ())
+        length = _LENGTHS.get(kind, THING_LENGTH)
         if not value and sources:
             value = "@subject" if kind == "thing" and "@summary" in fields.values() else sources[0]
         if not value or (value not in sources and (value.startswith("@") or len(value) > length)):

@@ -117,7 +117,8 @@ def _absorb_small_matches(pairs: Iterable[_Pair]) -> list[_Pair]:
     folded: list[_Pair] = []
     for old_span, new_span in _merge_adjacent(pairs):
         if len(folded) > 1 and old_span != new_span and folded[-1][0] == folded[-1][1]:
-            (before_a, before_b), (island, _) = folded[-2], folded[-1]
+            (before_a, before_b) = folded[-2]
+            (island, _) = folded[-1]
             sides = min(max(len(before_a), len(before_b)), max(len(old_span), len(new_span)))
             size = len(island.strip(" \t"))
             if (
@@ -134,7 +135,8 @@ def _absorb_small_matches(pairs: Iterable[_Pair]) -> list[_Pair]:
 
 def _diff_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
     """Diff two token sequences and yield (old, new) spans, trimming the common prefix and suffix first."""
-    start, ends = 0, (len(old), len(new))
+    start = 0
+    ends = (len(old), len(new))
     while start < min(ends) and old[start] == new[start]:
         start += 1
     tail = 0
@@ -153,7 +155,8 @@ def _diff_trimmed_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> 
             yield "".join(old[old_index:x]), "".join(new[new_index:y])
         if x < len(old) and y < len(new):
             yield old[x], new[y]
-        old_index, new_index = x + 1, y + 1
+        old_index = x + 1
+        new_index = y + 1
 
 
 def _find_common_subsequence(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int, int]]:
@@ -188,6 +191,7 @@ def _backtrack(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[
         before = k + 1 if down else k - 1
         start = reach[before] if down else reach[before] + 1
         matches += [(at, at - k) for at in range(x - 1, start - 1, -1)]
-        x, k = reach[before], before
+        x = reach[before]
+        k = before
     matches += [(at, at - k) for at in range(x - 1, -1, -1)]
     return matches[::-1]

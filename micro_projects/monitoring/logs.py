@@ -19,7 +19,8 @@ class TextFormatter(logging.Formatter):
 
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802 - the standard library's name
         """Return the line that precedes any traceback."""
-        line, request_id = super().formatMessage(record), get_request_id()
+        line = super().formatMessage(record)
+        request_id = get_request_id()
         return line if request_id in line else f"{line} (request {request_id})"
 
 

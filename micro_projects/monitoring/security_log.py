@@ -59,8 +59,11 @@ def _log_response(app: Flask, response: Response) -> None:
     """Append the request's line. A failure is only reported: the request's work is already committed."""
     if not is_logged(request.endpoint or "", response.status_code):
         return
-    settings, notes, at = app.extensions["settings"], get_security_notes(), real_now().astimezone(ZONE)
-    address, outcome = get_client_address(), _classify_outcome(response.status_code)
+    settings = app.extensions["settings"]
+    notes = get_security_notes()
+    at = real_now().astimezone(ZONE)
+    address = get_client_address()
+    outcome = _classify_outcome(response.status_code)
     line = {
         "time": at.isoformat(timespec="seconds"),
         "account": notes.account,

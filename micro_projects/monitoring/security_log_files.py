@@ -43,15 +43,18 @@ def rotate_files(app: Flask) -> None:
     """Delete the files past their retention, and compress those from before yesterday."""
     if measure_clock_jump(app) is not None:  # a wrong date must not erase the log
         return
-    settings, today = app.extensions["settings"], real_time(app.extensions["clock"]).astimezone(ZONE).date()
-    age, later_day = 0, today
+    settings = app.extensions["settings"]
+    today = real_time(app.extensions["clock"]).astimezone(ZONE).date()
+    age = 0
+    later_day = today
     for path in sorted(get_folder(settings).glob("*.jsonl*"), reverse=True):
         try:
             day = date.fromisoformat(path.name.removesuffix(".gz").removesuffix(".jsonl"))
         except ValueError:  # not one of ours
             continue
         if (gap := (later_day - day).days) > 0:
-            age, later_day = age + (gap if gap <= LONGEST_GAP_DAYS else 0), day
+            age = age + (gap if gap <= LONGEST_GAP_DAYS else 0)
+            later_day = day
         try:
             if age > settings.security_log_days:
                 path.unlink()
@@ -63,7 +66,8 @@ def rotate_files(app: Flask) -> None:
 
 def _compress_file(path: Path) -> None:
     """Replace a file with its archive, keeping what an earlier archive of that day holds."""
-    archive, unfinished = Path(f"{path}.gz"), Path(f"{path}.part")
+    archive = Path(f"{path}.gz")
+    unfinished = Path(f"{path}.part")
     try:
         with path.open("rb") as source, open(unfinished, "wb", opener=_open_privately) as target:
             if archive.exists():

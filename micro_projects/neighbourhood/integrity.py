@@ -16,7 +16,8 @@ CHECK = "9 three people"
 
 def solved_by_reporter() -> Iterator[Finding]:
     """Yield a finding for each solved service request that no reporter confirmed after its last answer."""
-    answer, other = aliased(ServiceRequestEvent), aliased(ServiceRequest)
+    answer = aliased(ServiceRequestEvent)
+    other = aliased(ServiceRequest)
     answered_later = exists().where(
         answer.matter_id == ServiceRequest.id, answer.act == "answer", answer.id > ServiceRequestEvent.id
     )
@@ -24,10 +25,8 @@ def solved_by_reporter() -> Iterator[Finding]:
         (other.id == ServiceRequest.id) | (other.joined_id == ServiceRequest.id),
         other.reporter_id == ServiceRequestEvent.by_id,
     )
-    answered_later, by_reporter = (
-        answered_later.correlate(ServiceRequest, ServiceRequestEvent),
-        by_reporter.correlate(ServiceRequest, ServiceRequestEvent),
-    )
+    answered_later = answered_later.correlate(ServiceRequest, ServiceRequestEvent)
+    by_reporter = by_reporter.correlate(ServiceRequest, ServiceRequestEvent)
     confirmed = exists().where(
         ServiceRequestEvent.matter_id == ServiceRequest.id,
         ServiceRequestEvent.act == "confirm",

@@ -129,7 +129,8 @@ def add_for(by: Actor, plan: Plan, now: datetime, *, ask_second: bool = False) -
     places_by_key = add_places(by, plan.places, place_queries.by_names(), now)
     for contact in plan.contacts:
         place = places_by_key[contact.key]
-        place.address, place.phone = contact.address or place.address, contact.phone or place.phone
+        place.address = contact.address or place.address
+        place.phone = contact.phone or place.phone
     known = _PersonResolver(by, plan, now)
     updated_codes = [contact.code for contact in plan.contacts]
     audit_trail.write_audit_entry(
@@ -186,7 +187,8 @@ class _PersonResolver:
 
     def __init__(self, by: Actor, plan: Plan, now: datetime) -> None:
         """Match the people in a district setup plan to existing records; `by` later creates the missing ones."""
-        self.by, self.now = by, now
+        self.by = by
+        self.now = now
         every = list(plan.humans())
         self._ids = {
             who.same: person

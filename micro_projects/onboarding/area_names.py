@@ -24,7 +24,8 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
     else:
         base_code = _get_initials(strip_level_suffix(level, name))
         base_code = f"{above}-{base_code}" if level == "community" else base_code
-    suffix, candidate = 1, base_code
+    suffix = 1
+    candidate = base_code
     while candidate in taken:
         suffix += 1
         candidate = f"{base_code}-{suffix}" if level == "grid" else f"{base_code}{suffix}"

@@ -86,7 +86,8 @@ class Tree:
             prefix = key[:depth]
             if prefix in self.codes:
                 continue
-            level, parent_code = LEVELS[depth - 1], self.codes.get(prefix[:-1], "")
+            level = LEVELS[depth - 1]
+            parent_code = self.codes.get(prefix[:-1], "")
             is_leaf = depth == len(key)
             area_code = (
                 code if is_leaf and code else area_names.code(level, prefix[-1], parent_code, self._taken)
@@ -105,7 +106,8 @@ class Tree:
         existing = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
             cells = row.cells
-            street, community = cells.get("subdistrict", ""), cells.get("community", "")
+            street = cells.get("subdistrict", "")
+            community = cells.get("community", "")
             key = self._meant(district, filter(None, (street, community, cells.get("grid", ""))))
             if _is_code(cells.get("code", ""), len(key)):
                 self._sure.add(key)
@@ -204,7 +206,8 @@ class Tree:
         match.
         """
         if self._named != len(self.codes):
-            self._names, self._named = Names(self.codes), len(self.codes)
+            self._names = Names(self.codes)
+            self._named = len(self.codes)
         matches = self._names.found(typed, under)
         if not matches and len(under) == 3:
             matches = self._names.found(shorten_grid(typed, under[2]), under)

@@ -67,7 +67,8 @@ def term(first: str, last: str = "") -> Term | None:
     """Parse a term written in one cell (2027.1.1-2029.12.31) or two. Returns None if it is invalid."""
     first, last = (re.sub(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)", r"\1.\2.\3", text) for text in (first, last))
     if years := re.fullmatch(r"(\d{4})年?[\s至到\-—–~～]+(\d{4})年?", f"{first} {last}".strip()):  # zh only
-        first, last = f"{years[1]}.1", f"{years[2]}.12"
+        first = f"{years[1]}.1"
+        last = f"{years[2]}.12"
     matches = [*_DAY.finditer(first), *_DAY.finditer(last)]
     if not matches or len(matches) > 2 or (last.strip() and len(matches) < 2 and not is_open(last)):
         return None
@@ -93,7 +94,9 @@ def is_open(text: str) -> bool:
 
 def _parse_date(match: re.Match[str], *, last: bool) -> date:
     """Return the date in a regex match. Without a day, use the month's first day, or its last if `last`."""
-    year, month, day = int(match[1]), int(match[2]), int(match[3] or 0)
+    year = int(match[1])
+    month = int(match[2])
+    day = int(match[3] or 0)
     if day or not last:
         return date(year, month, day or 1)
     return date(year + month // 12, month % 12 + 1, 1) - timedelta(days=1)

@@ -116,7 +116,9 @@ def bring_calendar() -> Any:
 
     Only the listed days change, unless `whole` says it replaces entire years.
     """
-    form, choices, whole_years = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
+    form = CalendarFile()
+    choices = read_column_choices(CALENDAR)
+    whole_years = "whole" in request.form
     if "token" not in request.form and not form.validate():
         return _render_import_page(table=form), 422
     data, token = pending_files.read_upload(form.file, _UPLOAD_KIND)

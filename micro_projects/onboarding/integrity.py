@@ -41,7 +41,8 @@ def administrator() -> Iterator[Finding]:
 
     Roles can then be granted only from the CLI.
     """
-    terms, today = office_queries.administrators_terms(), now().astimezone(ZONE).date()
+    terms = office_queries.administrators_terms()
+    today = now().astimezone(ZONE).date()
     if terms and (day := first_day_unheld(terms, today)):
         yield Finding(
             "administrator", NO_ADMINISTRATOR if day == today else LAST_ADMINISTRATOR.format(day=day)

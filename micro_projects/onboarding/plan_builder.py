@@ -188,7 +188,10 @@ class _PeopleReader:
         `tree` holds the areas, `top` is the district's key and `term` the default term of office as typed.
         `founding` means that the district does not exist yet.
         """
-        self.tree, self.top, self.today, self.founding = tree, top, today, founding
+        self.tree = tree
+        self.top = top
+        self.today = today
+        self.founding = founding
         self.offices: list[Office] = []
         self.members: list[Member] = []
         self.faults: list[Remark] = []
@@ -284,7 +287,8 @@ class _PeopleReader:
 
     def office(self, row: WorkbookRow) -> None:
         """Add the staff role described by a row, or record its faults."""
-        person, title = self._human(row), row.cells.get("role", "")
+        person = self._human(row)
+        title = row.cells.get("role", "")
         place = self._workplace(row, local=cell_parsers.role(title, "") in OF_COMMUNITY)
         if place and len(place) == 3 and row.cells.get("grid") and "网格" in title:  # zh only
             place = self._place(row, "grid", place)
@@ -310,7 +314,8 @@ class _PeopleReader:
         dated = not cell_parsers.is_open(_get_term_start_cell(term_row))
         if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": person.name}))
-            term, dated = term._replace(from_on=self.today), False
+            term = term._replace(from_on=self.today)
+            dated = False
         if "seated" in row.cells and (person.same, role, place) in self._seen:
             return
         first_line = self._seen.setdefault((person.same, role, place), row.line)
@@ -320,7 +325,8 @@ class _PeopleReader:
 
     def member(self, row: WorkbookRow) -> None:
         """Add the council member and seat described by a row, or record its faults."""
-        person, cells = self._human(row), row.cells
+        person = self._human(row)
+        cells = row.cells
         place = self._workplace(row, local=True)
         number = cell_parsers.seat_number(cells.get("seat", ""))
         numbered = number is not None

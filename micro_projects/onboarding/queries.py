@@ -95,7 +95,8 @@ def _check_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     """Return the plan with faults for unavailable seats and notes for seats that keep their existing name."""
     members = [member for member in plan.members if member.community in places_by_key]
     existing_seats = seats({places_by_key[member.community].id for member in members})
-    faults, notes = [], []
+    faults = []
+    notes = []
     for member in members:
         seat = existing_seats.get((places_by_key[member.community].id, member.number))
         if seat is None:
@@ -207,7 +208,8 @@ def _check_name_mismatches(plan: Plan, person_ids: Mapping[tuple[str, ...], int]
         if person.national_id and person.same in person_ids
     }
     names = people_queries.secrets(list(numbered.values()), "name")
-    faults, warnings = [], []
+    faults = []
+    warnings = []
     for person, person_id in numbered.items():
         name = names.get(person_id, person.name)
         if not may_be_one_name(person.name, name):

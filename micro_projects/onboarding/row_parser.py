@@ -36,7 +36,8 @@ def find_sections(at: Headings) -> dict[int, str]:
         filled = [(position, cell) for position, cell in enumerate(at.sheet.rows[number]) if cell != ""]
         if len(filled) != 1 or not isinstance(filled[0][1], str):
             continue
-        key, text = keys.get(filled[0][0], ""), cell_types.as_text(filled[0][1])
+        key = keys.get(filled[0][0], "")
+        text = cell_types.as_text(filled[0][1])
         areas = cell_parsers.find_areas(text)
         if key == "name":
             is_record = len(text) < 4 and not areas
@@ -70,7 +71,8 @@ class _RowContext:
 
     def __init__(self, at: Headings, kind: str, rows: Sequence[Mapping[str, str]]) -> None:
         """Start below the headings `at` of a table with these parsed rows."""
-        self.at, self.kind = at, kind
+        self.at = at
+        self.kind = kind
         self.above: dict[str, str] = {}
         titles = table_detection.list_titles(at)
         for title in reversed(titles):
@@ -101,7 +103,8 @@ class _RowContext:
 
     def pass_row(self, number: int) -> None:
         """Take the areas from a row that is not read: a subtotal or a left-out row may name them for the next."""
-        header, row = self.at, self.at.sheet.rows[number]
+        header = self.at
+        row = self.at.sheet.rows[number]
         if row != header.sheet.rows[header.first]:
             texts = {
                 key: cell_types.as_text(row[position])
@@ -152,7 +155,8 @@ class _RowContext:
         self, cells: dict[str, str], areas: dict[str, str]
     ) -> Iterator[tuple[str, dict[str, str]]]:
         """Yield a person's row as a member, as staff, or as both."""
-        role, title = self._find_role(cells), cells.get("role", "")
+        role = self._find_role(cells)
+        title = cells.get("role", "")
         if "place" in cells and not areas and (cells["place"] or "place" in self.repeats):
             cells["place"] = self.place = self.place if cells["place"] in _DITTO else cells["place"]
         # On a list of members, a workplace that is no community is their employer.

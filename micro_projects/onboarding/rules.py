@@ -31,8 +31,9 @@ NOT_FILLED = Refusal(
     "not_filled", N_("表格里还没有填写内容。"), N_("请先填好“辖区”和“工作人员”两个工作表，再试一次。"), 422
 )
 
-LENGTH, GROUP = 8, 4
-"""The setup code's length and display grouping: 34.8 random bits, limited to ten wrong attempts per 15 minutes."""
+# The setup code's length and display grouping: 34.8 random bits, limited to ten wrong attempts per 15 minutes.
+LENGTH = 8
+GROUP = 4
 MISTYPED = Refusal(
     "founding_mistyped",
     N_("初始化码有误，可能输错、少输或多输了一个字符。"),

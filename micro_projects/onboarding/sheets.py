@@ -143,7 +143,8 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
     lists: list[Listed] = []
     unread: list[str] = []
     for header, layout in zip(located, layouts, strict=True):
-        sheet, kind = layout.sheet, layout.kind
+        sheet = layout.sheet
+        kind = layout.kind
         if not kind:
             left_out.append(Remark("", 0, NOT_READ, {"sheet": sheet}))
             unread += [column.label for column in layout.columns if not column.key]

@@ -22,7 +22,8 @@ _PEOPLE_TABLE = Table(tuple(replace(column, required=column.key == "name") for c
 
 def split_blocks(sheet: Sheet) -> Iterator[Sheet]:
     """Yield the tables that stand one below another on a sheet, each with its title and its own row numbers."""
-    starts, previous = [0], None
+    starts = [0]
+    previous = None
     for index, row in enumerate(sheet.rows):
         if not _is_heading_row(row) or (
             previous is not None and (index == previous + 1 or row == sheet.rows[previous])
@@ -49,7 +50,8 @@ def _is_heading_row(row: Sequence[Value]) -> bool:
 def locate_columns(sheet: Sheet, choices: Choices) -> Headings:
     """Return a table's headings, settling the columns whose meaning depends on the others."""
     header = headings.locate(sheet, COLUMNS, choices)
-    positions, samples = dict(header.places), guessing.sample_columns(sheet, header.below)
+    positions = dict(header.places)
+    samples = guessing.sample_columns(sheet, header.below)
     unassigned = {
         position: name
         for position, name in header.written.items()

@@ -51,7 +51,8 @@ def template() -> bytes:
     guide.title = GUIDE
     for line in _GUIDE:
         guide.append(line)
-    guide.column_dimensions["A"].width, guide.column_dimensions["B"].width = 14, 90
+    guide.column_dimensions["A"].width = 14
+    guide.column_dimensions["B"].width = 90
     for name in _COLUMNS:
         _add_sheet(book, name)
     return to_xlsx_bytes(book)
@@ -68,7 +69,8 @@ def _add_sheet(book: Workbook, name: str) -> None:
     sheet.freeze_panes = "A2"
     for column, key in enumerate(_COLUMNS[name], 1):
         head = sheet.cell(1, column, table.by_key[key].heading)
-        head.font, head.fill = Font(bold=True), PatternFill("solid", fgColor="DDE6F0")
+        head.font = Font(bold=True)
+        head.fill = PatternFill("solid", fgColor="DDE6F0")
         head.alignment = Alignment(horizontal="center")
         letter = get_column_letter(column)
         sheet.column_dimensions[letter].width = 26 if key in ("national_id", "term", "address") else 18
@@ -88,7 +90,8 @@ def build_minimal_workbook(above: Sequence[str], grids: Sequence[str], name: str
     from openpyxl import Workbook
 
     book = Workbook()
-    places, staff = book.create_sheet(LISTS["places"][0]), book.create_sheet(LISTS["staff"][0])
+    places = book.create_sheet(LISTS["places"][0])
+    staff = book.create_sheet(LISTS["staff"][0])
     book.remove(book.worksheets[0])
     for sheet, keys, table in (
         (places, ("district", "subdistrict", "community", "grid"), LISTS["places"][1]),

@@ -72,7 +72,8 @@ def back_up(app: Flask, folder: Path) -> None:
     A failed backup is cleaned up, because it may share a disk with the live database. Raises `Refused` if the
     database is empty.
     """
-    engine, is_new_folder = db.engine, not folder.exists()
+    engine = db.engine
+    is_new_folder = not folder.exists()
     require(not migrations.is_empty(engine), NOTHING_THERE)
     if engine.dialect.name == "sqlite":
         startup.check_database()  # a database that was moved to PostgreSQL is stale
@@ -191,7 +192,8 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     pending = [Path()]
     while pending:
         path = pending.pop()
-        source_path, target_path = source.root / path, target.root / path
+        source_path = source.root / path
+        target_path = target.root / path
         with suppress(FileNotFoundError):  # the upload's transaction was rolled back in the meantime
             if source_path.is_dir():
                 target_path.mkdir(parents=True, exist_ok=True)

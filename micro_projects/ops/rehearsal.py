@@ -77,7 +77,8 @@ def resume(app: Flask) -> None:
 
 def require_movable_clock(app: Flask) -> RehearsalClock:
     """Return the application's clock. Raises `WrongSetting` if this installation cannot hold a rehearsal."""
-    settings, clock = app.extensions["settings"], app.extensions["clock"]
+    settings = app.extensions["settings"]
+    clock = app.extensions["clock"]
     if settings.production:
         raise WrongSetting(
             "the clock cannot be moved in production; rehearse on a separate trial installation "
@@ -117,7 +118,8 @@ def move_clock(clock: RehearsalClock, to: datetime) -> None:
 
 def _record_move(clock: RehearsalClock) -> None:
     """Record the clock's offset, and advance the heartbeats so that the skipped time is not taken for an outage."""
-    at, key = clock.now(), str(clock.kept.offset.total_seconds())
+    at = clock.now()
+    key = str(clock.kept.offset.total_seconds())
     if db.session.get(DueWork, (JOB, key)) is None:
         db.session.add(DueWork(job=JOB, key=key, due_at=at, done_at=at))
     db.session.execute(update(Heartbeat).where(Heartbeat.seen_at < at).values(seen_at=at))

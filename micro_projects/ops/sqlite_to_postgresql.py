@@ -199,7 +199,9 @@ class _TableChecksum:
 
     def __init__(self, name: str) -> None:
         """Start an order-independent checksum of the rows of the database table `name`."""
-        self.name, self.count, self.sum = name, 0, 0
+        self.name = name
+        self.count = 0
+        self.sum = 0
 
     def add(self, row: list[Any]) -> None:
         """Add a row to the checksum."""

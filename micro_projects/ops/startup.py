@@ -46,7 +46,8 @@ def upgrade() -> bool:
     """Apply pending migrations and return whether the derived data (search indexes, missing drafts) still has to be
     rebuilt.
     """
-    mark, is_outdated = _get_upgrade_marker(), not schema.is_newest(db.engine)
+    mark = _get_upgrade_marker()
+    is_outdated = not schema.is_newest(db.engine)
     with suppress(OSError):  # a migration-only account may have no writable data directory
         mark.parent.mkdir(parents=True, exist_ok=True)
         if is_outdated:
@@ -127,7 +128,8 @@ def guard_pages(app: Flask) -> None:
 
     from micro_projects.community.people.integrity import require_own_key
 
-    check_key_once, next_check = cache(require_own_key), app.extensions["unready"]
+    check_key_once = cache(require_own_key)
+    next_check = app.extensions["unready"]
 
     @cache
     def resume_rehearsal() -> None:

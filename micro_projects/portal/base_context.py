@@ -26,7 +26,9 @@ _COMMUNITY_DEPTH = 3
 
 def frame() -> dict[str, Any]:
     """Return the base template's context. It needs only the current user and the cached communities."""
-    actor, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
+    actor = get_actor_or_none()
+    settings = current_app.extensions["settings"]
+    url_for = current_app.url_for
     place = current_community.find_current(actor)
     return {
         "site_identity": site_identity.get(),

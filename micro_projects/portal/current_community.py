@@ -98,7 +98,8 @@ def mark_visited(place: Place) -> Place:
 
 def _find_in_url() -> Place | None:
     """Return the community named in the URL, by its own code or by one such as ``FT-LH-2026-001``."""
-    arguments, communities = request.view_args or {}, load_communities()
+    arguments = request.view_args or {}
+    communities = load_communities()
     code = str(arguments.get("place") or arguments.get("code") or "")
     while code and code not in communities:
         code = code.rpartition("-")[0]

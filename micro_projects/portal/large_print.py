@@ -32,7 +32,8 @@ class LargeButton(NamedTuple):
 def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
     """Return the template context of the large-print home page: the buttons, notices and projects."""
     context = pages.home(who, now, preferred)
-    first, open_now = context["first"], context["open_now"]
+    first = context["first"]
+    open_now = context["open_now"]
     buttons = []
     if open_now:
         until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text

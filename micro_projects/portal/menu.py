@@ -116,7 +116,8 @@ MOST_STAFF_ENTRIES = 8
 
 def build_links(entries: Iterable[Entry], place: Place | None) -> list[Link]:
     """Return links to the entries that apply in a community; without one, to those that need none."""
-    links, current_endpoint = [], request.endpoint or ""
+    links = []
+    current_endpoint = request.endpoint or ""
     for entry in entries:
         if place and entry.feature and not place.uses(entry.feature):
             continue
@@ -142,7 +143,8 @@ def build_staff_links(who: Actor | None, place: Place | None) -> list[Link]:
     links = list_staff_pages(who, place)
     if len(links) <= MOST_STAFF_ENTRIES:
         return links
-    shown, rest = links[: MOST_STAFF_ENTRIES - 1], links[MOST_STAFF_ENTRIES - 1 :]
+    shown = links[: MOST_STAFF_ENTRIES - 1]
+    rest = links[MOST_STAFF_ENTRIES - 1 :]
     url = url_for("front.show_me", _anchor="work")
     return [*shown, Link(str(_l("全部工作")), url, "", any(link.current for link in rest))]
 

@@ -20,8 +20,9 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.proposal import status_labels
 from micro_projects.supervision.library.models import PastProject
 
-PROPOSALS, PROJECTS = 4, 3
-"""How many cards fill a row on a desktop."""
+# How many cards fill a row on a desktop.
+PROPOSALS = 4
+PROJECTS = 3
 _CANDIDATES = 20
 _NOT_FEATURED = ("withdrawn", "screened_out", "merged", *status_labels.GROUPS["urgent"][1])
 

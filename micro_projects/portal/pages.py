@@ -84,13 +84,15 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     """Return the home page's context: communities' cycle progress (the `preferred` one and the user's own
     first), running notices and overdue approvals.
     """
-    communities, owed = place_queries.communities(), outstanding_queries.load_outstanding("", now)
+    communities = place_queries.communities()
+    owed = outstanding_queries.load_outstanding("", now)
     own_place_ids = (
         {roll.place_id for roll in who.rolls} | {holding.place_id for holding in who.holdings}
         if who
         else set()
     )
-    places_by_id, directory = {area.id: area for area in communities}, place_queries.directory(communities)
+    places_by_id = {area.id: area for area in communities}
+    directory = place_queries.directory(communities)
     preferred_id = preferred.id if preferred else 0
     if directory:
         communities = _choose_featured_communities(communities, own_place_ids | {preferred_id})
@@ -108,10 +110,8 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     # In a large district, other communities' notices would crowd out this one's.
     notices = queries.notices(cycle_ids, with_cycle[0].path if directory and with_cycle else "", now)
     sessions, rounds = queries.meetings("", now, cycle_ids, also_open_in=[place.id for place in with_cycle])
-    notices_by_cycle, rounds_by_place = (
-        _group_by_id(notices, lambda summary: summary.notice.cycle_id),
-        _group_by_id(rounds, lambda voting_round: voting_round.place_id),
-    )
+    notices_by_cycle = _group_by_id(notices, lambda summary: summary.notice.cycle_id)
+    rounds_by_place = _group_by_id(rounds, lambda voting_round: voting_round.place_id)
     lines = []
     for index, place in enumerate(with_cycle):
         cycle_id = years[place.id].cycle.id
@@ -188,10 +188,12 @@ def _suggest_action(
 
     `cycle_progress` is the cycle's progress. During voting it looks up whether they are eligible and have voted.
     """
-    voter, channel = None, None
+    voter = None
+    channel = None
     if actor and cycle_progress and cycle_progress.round and cycle_progress.standing.why == "voting":
         voter_status = round_queries.get_voter_status(cycle_progress.round.id, actor.id)
-        voter, channel = voter_status.voter, voter_status.channel
+        voter = voter_status.voter
+        channel = voter_status.channel
     return suggest_action(
         actor,
         place,

@@ -231,7 +231,9 @@ def _list_meeting_sources() -> dict[str, PostSource]:
 
 
 def _list_project_sources() -> dict[str, PostSource]:
-    imported, note, reply = ImportedProject, CheckItemEvent, ImpressionAnswer
+    imported = ImportedProject
+    note = CheckItemEvent
+    reply = ImpressionAnswer
     imported_query = select(
         imported.id,
         _or_operator(imported.imported_by),
@@ -420,7 +422,8 @@ def _build_finding_reply_source(model: type[FindingAnswer] | type[FindingReview]
 
 def _build_file_source() -> PostSource:
     """Return the source of public uploads. One whose record has no list of posts counts as its area's."""
-    record, code = func.coalesce(SubjectRow.kind, "community"), func.coalesce(SubjectRow.code, Place.code)
+    record = func.coalesce(SubjectRow.kind, "community")
+    code = func.coalesce(SubjectRow.code, Place.code)
     query = (
         select(File.id, File.by_id, File.place_id, File.path, record, code.label("code"), File.alt)
         .join_from(File, Place, Place.id == File.place_id)

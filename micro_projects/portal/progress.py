@@ -211,7 +211,8 @@ def _format_stage_dates(
     year: Year, gates: Mapping[str, NoticeSummary], round_: Round | None, now: datetime, simplified: bool
 ) -> list[str]:
     """Return a formatted date range for each of the cycle's seven stages; `simplified` ones have no earliest date."""
-    proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
+    proposing = year.phases["proposing"]
+    deliberating = year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
         voting = (round_.opens_at, get_closing_time(round_, now))

@@ -29,8 +29,9 @@ from micro_projects.proposals.proposal.redacted_text import redact_version, reda
 from micro_projects.proposals.proposal.text_fields import Text
 
 EXCERPT = 120
-ENTRIES, TERMS = 50, 1500
-"""The approximate maximum list entries and terms indexed per transaction."""
+# The approximate maximum list entries and terms indexed per transaction.
+ENTRIES = 50
+TERMS = 1500
 
 
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
@@ -141,13 +142,15 @@ def index_list_batch(place_id: int, kind: str) -> bool:
     """Do one batch of updating the search index for an area's newest duty or service list; return False once
     nothing is left to do.
     """
-    edition, path = duty_list_queries.newest(place_id, kind), db.session.get_one(Place, place_id).path
+    edition = duty_list_queries.newest(place_id, kind)
+    path = db.session.get_one(Place, place_id).path
     assert edition is not None
     indexed = _load_list_entries(path, kind)
     if older := [entry_id for entry_id, at in indexed.values() if at != edition.at]:
         _delete_entries(older[:ENTRIES])
         return True
-    entries, terms = [], []
+    entries = []
+    terms = []
     for line in duty_list_queries.lines_but(edition.id, indexed, ENTRIES):
         body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
         entries.append(
@@ -196,7 +199,8 @@ def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -
     if row is None:
         row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)
         db.session.add(row)
-    row.title, row.excerpt = title, _build_excerpt(body)
+    row.title = title
+    row.excerpt = _build_excerpt(body)
     db.session.flush()
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
     terms = search_rules.indexed(f"{title} {code}", body)

@@ -30,7 +30,8 @@ def open_proposals(place: str) -> ResponseReturnValue:
 @allow("front.read")
 def list_votes(place: str) -> str:
     """List a community's votes of all years, newest first, each leading to its ballot or result."""
-    community, at = place_queries.community(place), now()
+    community = place_queries.community(place)
+    at = now()
     years = {year.cycle.id: year for year in queries.cycles_of(community.id)}
     _sessions, rounds = queries.meetings(community.path, at)
     votes = [

@@ -39,7 +39,8 @@ def build_tiles(
     `running` is the number of notices open to objection. If the cycle has no active proposals, an `earlier` open
     cycle that is not in `decided` is shown instead.
     """
-    proposal_cycle, undecided_count = cycle, _count_undecided(at_hand.proposals)
+    proposal_cycle = cycle
+    undecided_count = _count_undecided(at_hand.proposals)
     for earlier_cycle in earlier:
         if (
             not undecided_count

@@ -65,7 +65,8 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     page = proposal_page_queries.load_proposal_page(code)
     proposal = page.proposal
     require(proposal.is_public, proposal_rules.NO_PROPOSAL)
-    until, history = proposal_display.deadline(page), proposal_display.build_timeline(proposal)
+    until = proposal_display.deadline(page)
+    history = proposal_display.build_timeline(proposal)
     hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)
     if page.version:
@@ -84,7 +85,8 @@ def _truncate(text: str) -> str:
 def _summarize_notice(code: str, now: datetime) -> ShareContent:
     """Build the shareable summary of a notice: its outcome, the proposals that advance, and its deadline."""
     page = notice_page_queries.load_notice_page(code)
-    notice, entry = page.notice, page.entry
+    notice = page.notice
+    entry = page.entry
     facts = notice_page_queries.facts_of(notice_page_queries.parts(entry))
     digest = build_digest(notice.kind, current_text.read_notice(notice, entry, facts)[1])
     subject = notice_page_queries.subject_of(entry)
@@ -173,7 +175,8 @@ def format_share_text(one: ShareContent) -> str:
 
 def render_poster(one: ShareContent, form: str) -> bytes:
     """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
-    prompt, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
+    prompt = _("用微信扫一扫，看全文")
+    note = _("不方便上网，请到社区服务窗口，工作人员当面代办。")
     return _typeset_poster(one, one.projects, one.deadline, form, prompt, note, _("网址的二维码"))
 
 

@@ -29,9 +29,11 @@ def home() -> Any:
     actor = get_actor_or_none()
     preferred = current_community.find_preferred(actor)
     if request.cookies.get(SIZE_COOKIE) == "large":
-        template, context = "portal/large_print.html", large_print.home(actor, now(), preferred)
+        template = "portal/large_print.html"
+        context = large_print.home(actor, now(), preferred)
     else:
-        template, context = "portal/home.html", pages.home(actor, now(), preferred)
+        template = "portal/home.html"
+        context = pages.home(actor, now(), preferred)
     if context["first"] and not preferred:
         current_community.mark_visited(context["first"].place)
     return render_template(template, **context)

@@ -50,7 +50,8 @@ def restrict_draft_access() -> None:
 @bp.before_request
 def redirect_submitted_draft() -> Any:
     """Redirect the old URL of a submitted draft to its receipt, and refuse further edits there."""
-    code, actor = (request.view_args or {}).get("code", ""), get_actor_or_none()
+    code = (request.view_args or {}).get("code", "")
+    actor = get_actor_or_none()
     if not code.startswith("draft-") or actor is None or actor.person_id is None:
         return None
     new_code = page_queries.submitted_from(code, actor.person_id)
@@ -76,7 +77,8 @@ def new(place: str, year: Slug) -> Any:
         require_author(get_actor(), earlier)
         require(not earlier.is_public, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
-        form.organisation.data, form.survey_answers.data = earlier.organisation, earlier.survey_answers
+        form.organisation.data = earlier.organisation
+        form.survey_answers.data = earlier.survey_answers
     return _render_draft_page(form, place, year)
 
 
@@ -131,7 +133,8 @@ def _render_price_guidance(form: DraftForm, path: str) -> Any:
 
 def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
     """Render the new draft form with error lines `extra` and price guidance `price_guidance`."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     return render_template(
         "proposals/draft.html",
         form=form,
@@ -177,7 +180,8 @@ def edit_post(code: str) -> Any:
 
     def save_draft(at: datetime) -> str:
         """Save the draft and return the next URL."""
-        organisation, answers = form.organisation.data or "", form.survey_answers.data
+        organisation = form.organisation.data or ""
+        answers = form.survey_answers.data
         actions.edit(
             get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
         )
@@ -332,7 +336,8 @@ def second_for(code: str) -> Any:
 @allow("proposal.second")
 def second_for_post(code: str) -> Any:
     """Enter a second for a resident (P3, 代办)."""
-    form, proposal = SecondForm(), queries.by_code(code)
+    form = SecondForm()
+    proposal = queries.by_code(code)
 
     def second_if_unchanged(at: datetime) -> None:
         """Record the resident's second unless the text changed since the page was loaded."""
@@ -392,7 +397,8 @@ def appealing(code: str) -> Any:
 @allow("proposal.appeal")
 def appeal(code: str) -> Any:
     """Submit an appeal against screening (P4)."""
-    form, proposal = AppealForm(), queries.by_code(code)
+    form = AppealForm()
+    proposal = queries.by_code(code)
     return handle_form(
         form,
         lambda at: screening_actions.appeal(get_actor(), proposal, form.text.data, at),

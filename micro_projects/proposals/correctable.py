@@ -79,7 +79,8 @@ class Title(Correctable):
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store a new version or the annotation, and tell the author."""
-        proposal, title = self._proposal, edit.values["title"]
+        proposal = self._proposal
+        title = edit.values["title"]
         if proposal is not None and proposal.state in UNSCREENED:
             text = db.session.get_one(ProposalVersion, (proposal.id, proposal.version)).words
             add_version(proposal, replace(text, title=title), edit.requester.id, now)
@@ -97,7 +98,8 @@ class Title(Correctable):
 
     def _annotate(self, title: str, now: datetime) -> None:
         for row in self.rows:
-            row.title, row.subject.is_corrected = title, True
+            row.title = title
+            row.subject.is_corrected = True
             disclosure_hookspecs.title_corrected.emit(row.KIND, row.id, now)
 
 
@@ -105,11 +107,9 @@ def read_corrected(proposal: Proposal, text: Text, reason: str | None = None) ->
     """Return a proposal's text and screening reason without the typos that were corrected in its notices."""
     for published in correction_queries.list_published_in_notices(proposal.subject):
         for change in published.facts["changes"]:
-            name, old, new = (
-                change["field"].rpartition("-")[2],
-                change["old_value"],
-                change["new_value"] or WITHHELD,
-            )
+            name = change["field"].rpartition("-")[2]
+            old = change["old_value"]
+            new = change["new_value"] or WITHHELD
             if change.get("field_of") != proposal.code:
                 continue
             if name == "reason" and reason == old:

@@ -107,7 +107,8 @@ def _has_procedure_proposals_in(
     cycle_id: SQLColumnExpression[int], states: Sequence[str], simplified: Simplified
 ) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has proposals of one procedure in one of `states`."""
-    proposal, listed = get_alias(Proposal, "of procedure"), get_alias(ProposalNumber, "of procedure")
+    proposal = get_alias(Proposal, "of procedure")
+    listed = get_alias(ProposalNumber, "of procedure")
     # A scalar subquery makes the database read the cycle's list rather than every proposal in these states.
     matches = select(proposal.state.in_(states) & (proposal.simplified == simplified)).where(
         proposal.id == listed.proposal_id
@@ -215,7 +216,8 @@ def awaits_later_meeting(cycle_id: SQLColumnExpression[Any]) -> ColumnElement[bo
 
 def _is_undecided(proposal: type[Proposal]) -> ColumnElement[bool]:
     """Build the SQL condition that a proposal is under way, or was deferred only for having missed a meeting."""
-    entry, copy = get_alias(AuditEntry, "last deferral"), get_alias(Proposal, "carried copy")
+    entry = get_alias(AuditEntry, "last deferral")
+    copy = get_alias(Proposal, "carried copy")
     is_for_good = select(or_(*(entry.facts.contains(fact) for fact in rules.DEFERRED_FOR_GOOD)))
     is_for_good = is_for_good.where(
         entry.subject_id == proposal.id, entry.act == inline_literal("proposal.defer")
@@ -234,7 +236,8 @@ def _is_undecided(proposal: type[Proposal]) -> ColumnElement[bool]:
 
 def _has_latecomers(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that some proposal of a procedure awaits a later meeting."""
-    proposal, listed = get_alias(Proposal, "latecomer"), get_alias(ProposalNumber, "latecomer")
+    proposal = get_alias(Proposal, "latecomer")
+    listed = get_alias(ProposalNumber, "latecomer")
     matches = select((proposal.simplified == simplified) & _is_undecided(proposal)).where(
         proposal.id == listed.proposal_id
     )
@@ -457,7 +460,8 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     """Build the query for proposals that passed screening and can enter deliberation: their public notice (D1) is
     over, no new text is owed and the phase has started. Selects id, release time and phase start.
     """
-    newer, listed = get_alias(Notice, "newer D1"), get_alias(NoticeSubject, "newer D1")
+    newer = get_alias(Notice, "newer D1")
+    listed = get_alias(NoticeSubject, "newer D1")
     superseded = exists().where(
         listed.subject_id == Proposal.id,
         listed.notice_id == newer.id,

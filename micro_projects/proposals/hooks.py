@@ -89,7 +89,8 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
     waiting = queries.appeals_waiting(place_id)
     if not waiting:
         return []
-    texts, working_days = queries.versions([proposal.id for proposal, _ in waiting]), place_queries.calendar()
+    texts = queries.versions([proposal.id for proposal, _ in waiting])
+    working_days = place_queries.calendar()
     return [
         AgendaDue(
             proposal.ref,

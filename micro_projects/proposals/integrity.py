@@ -27,8 +27,11 @@ from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.proposals.similar.models import SimilarTerm
 from micro_projects.web import sole_community
 
-SECONDS, TEXT, SILENCE = "1 seconds", "3 text", "11 silence"
-SIMILAR, LISTED = "similar", "listed"
+SECONDS = "1 seconds"
+TEXT = "3 text"
+SILENCE = "11 silence"
+SIMILAR = "similar"
+LISTED = "listed"
 BEHIND = {
     "proposal.begin": "D1",
     "proposal.ballot": "D2",

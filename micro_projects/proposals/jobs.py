@@ -54,7 +54,8 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 def not_seconded(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal still short of seconds at the deadline (P3)."""
-    short_cycles, deadlines = due_queries.short_of_seconds(now), {}
+    short_cycles = due_queries.short_of_seconds(now)
+    deadlines = {}
     if not short_cycles:
         return
     working_days = calendar()
@@ -78,7 +79,8 @@ def fail_seconding(due: Due, now: datetime) -> None:
 
 def screening_late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal whose screening is overdue (P4)."""
-    working_days, done_keys = calendar(), queries.done_keys("proposal.screening_overdue")
+    working_days = calendar()
+    done_keys = queries.done_keys("proposal.screening_overdue")
     missed = []
     for waiting in due_queries.in_state("seconded"):
         until = add_working_days(waiting.since, waiting.cycle.pack.screening_days, working_days)
@@ -116,7 +118,8 @@ def close_appeals(due: Due, now: datetime) -> None:
 
     Ending the cycle later checks this job's completion record.
     """
-    cycle, notice = cycle_queries.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
+    cycle = cycle_queries.by_id(int(due.key))
+    notice = queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
     assert notice is not None
     require_due(cycle.state == "open" and not has_uncompensated_outage(notice, now))
@@ -163,7 +166,8 @@ def versions_late(now: datetime) -> Iterator[Due]:
 
     The key includes the deadline, which can be extended.
     """
-    owed, working_days = due_queries.list_open_reruns(), calendar()
+    owed = due_queries.list_open_reruns()
+    working_days = calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
     extensions = outage_extensions.load_extended_deadlines(
         [row.proposal_id for row in owed if ends[row] <= now]
@@ -182,7 +186,8 @@ def expire(due: Due, now: datetime) -> None:
 
 def approval_late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal whose approval decision is overdue (P14)."""
-    working_days, done_keys = calendar(), queries.done_keys("proposal.approval_overdue")
+    working_days = calendar()
+    done_keys = queries.done_keys("proposal.approval_overdue")
     missed = []
     for key, waiting in due_queries.approvals().items():
         until = add_working_days(waiting.since, waiting.cycle.pack.approval_days, working_days)
@@ -202,7 +207,8 @@ def refusals_over(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each refused proposal that neither the council nor the sub-district referred
     to the district for review in time (P14).
     """
-    working_days, refused = calendar(), due_queries.in_state("refused")
+    working_days = calendar()
+    refused = due_queries.in_state("refused")
     passed_on = due_queries.get_office_referral_deadlines([refusal.id for refusal in refused])
     done_keys = queries.done_keys("proposal.refusal_stands") if passed_on else set()
     ends = {

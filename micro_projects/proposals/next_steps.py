@@ -139,7 +139,9 @@ def _build_rewrite_step(scope: Scope, row: PendingProposal, demanded_at: datetim
 
 def _iter_screening_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
     """Yield the steps from seconding to the start of deliberation."""
-    proposal, ruleset, wait = row.proposal, batch.ruleset, partial(NextStep, "proposal.wait", row.record)
+    proposal = row.proposal
+    ruleset = batch.ruleset
+    wait = partial(NextStep, "proposal.wait", row.record)
     if proposal.state == "submitted":
         until = _add_days(scope, rules.window_last(batch.cut_off), ruleset.seconding_days)
         until = hidden_text.get_seconding_deadline(proposal, until, scope.now)
@@ -147,10 +149,8 @@ def _iter_screening_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
             N_("等居民附议，还差%(n)d人"), facts={"n": ruleset.seconders - proposal.seconds}, not_before=until
         )
     elif proposal.state == "seconded":
-        due, page = (
-            _add_days(scope, proposal.state_since, ruleset.screening_days),
-            row.link_to("proposals.screening"),
-        )
+        due = _add_days(scope, proposal.state_since, ruleset.screening_days)
+        page = row.link_to("proposals.screening")
         interested_ids = scope.load_once(load_interested_ids)[proposal.id]
         screening = assign_step(
             scope,
@@ -226,7 +226,8 @@ def _find_first_notice_times(scope: Scope) -> dict[int, datetime]:
 
 def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
     """Yield the steps for unmet ballot conditions. The legality opinion belongs to deliberation."""
-    proposal, page = row.proposal, row.link_to("proposals.conditions")
+    proposal = row.proposal
+    page = row.link_to("proposals.conditions")
     kinds = [kind for kind in scope.load_once(load_unmet_conditions)[proposal.id] if kind != "legality"]
     if not kinds:
         return
@@ -269,7 +270,8 @@ def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
 
 def _iter_approval_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
     """Yield the steps of approval, reconsideration and ratification."""
-    proposal, wait = row.proposal, partial(NextStep, "proposal.wait", row.record)
+    proposal = row.proposal
+    wait = partial(NextStep, "proposal.wait", row.record)
     if proposal.state == "urgent":
         awaited = N_("公示期满后，由议事会决定是否追认") if row.is_held else N_("等议事会决定是否追认")
         yield wait(OBJECTED if row.is_objected else awaited)

@@ -55,7 +55,8 @@ def select_result_release_time() -> ScalarSelect[datetime | None]:
     A late-found objection to any of its three notices blocks it again and restarts the deadline, unless that was
     already published as overdue.
     """
-    objected, listed = get_alias(Notice, "objected D3"), get_alias(NoticeSubject, "objected D3")
+    objected = get_alias(Notice, "objected D3")
+    listed = get_alias(NoticeSubject, "objected D3")
     objections = (
         select(Objection.state_since)
         .join(objected, objected.id == Objection.notice_id)

@@ -239,10 +239,12 @@ def assign_to_author(
 ) -> NextStep:
     """Return a step for the author and, if the author does not act online, for the workers at the counter."""
     if proposal.by_committee:
-        roles, people = {"committee"}, scope.find_people({"committee"}, proposal.place_id)
+        roles = {"committee"}
+        people = scope.find_people({"committee"}, proposal.place_id)
     else:
         scope.load_once(_load_available_authors)
-        roles, people = {"author"}, scope.filter_available([proposal.author_id] if is_listed else [])
+        roles = {"author"}
+        people = scope.filter_available([proposal.author_id] if is_listed else [])
     if proposal.entered_by or not people:
         roles.add("worker")
         people |= scope.find_people({"worker"}, proposal.place_id)

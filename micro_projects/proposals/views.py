@@ -129,7 +129,8 @@ def _describe_next_steps(
 @allow("proposal.read")
 def proposal(code: str) -> Any:
     """Show a proposal with its status, timeline and available actions."""
-    actor, at = get_actor_or_none(), now()
+    actor = get_actor_or_none()
+    at = now()
     place_entry = actor.rolls[0].entry_id if actor and actor.rolls else 0
     judge_id = actor.id if actor and actor.roles & {"officer", "district"} else 0
     details = page_queries.load_proposal_page(code, place_entry, judge_id)

@@ -43,7 +43,8 @@ class YearSections:
 
     def __init__(self, scope: Scope, now: datetime) -> None:
         """Load the year."""
-        self._scope, self._now = scope, now
+        self._scope = scope
+        self._now = now
         self._report = overview.load_overview(scope, now)
         self._compliance = load_report(scope, now)
         self._accounts = queries.load_project_accounts(scope, now)
@@ -56,7 +57,8 @@ class YearSections:
 
     def add_summary(self, draft: Draft) -> None:
         """Add the year in one paragraph, leaving out figures without data."""
-        total, figures = self._report.total, self._figures
+        total = self._report.total
+        figures = self._figures
         imported = sum(project.id is None for project in self._report.projects)
         draft.add_sentences(
             _(
@@ -86,7 +88,8 @@ class YearSections:
 
     def list_appendices(self) -> list[tuple[str, Callable[[Draft], None]]]:
         """Return the title and writer of each appendix that has rows."""
-        year, report = self._scope.year, self._report
+        year = self._scope.year
+        report = self._report
         has_exceptions = bool(self._compliance.others) or any(row.exceptions for row in self._compliance.rows)
         appendices = (
             (_("%(year)d年项目一览表", year=year), self._add_projects, bool(report.projects)),
@@ -155,7 +158,8 @@ class YearSections:
                 )
 
     def _add_projects(self, draft: Draft) -> None:
-        projects, accounts = self._report.projects, self._accounts
+        projects = self._report.projects
+        accounts = self._accounts
         paid = {code: Money(account.paid) for code, account in accounts.items()}
         allocated = {code: Money(account.public + account.others) for code, account in accounts.items()}
         rows: list[list[object]] = [
@@ -210,7 +214,8 @@ class FindingSections:
     def __init__(self, findings: Sequence[Finding], now: datetime) -> None:
         """Load the findings' rectification."""
         condition = Finding.id.in_([finding.id for finding in findings])
-        self._now, self._totals = now, load_totals(condition, now)
+        self._now = now
+        self._totals = load_totals(condition, now)
         self._entries = sorted(list_entries(condition), key=lambda entry: entry.finding.severity != "serious")
         self._responses = load_responses(condition)
 
@@ -238,7 +243,8 @@ class FindingSections:
             self._add_finding(draft, entry)
 
     def _add_finding(self, draft: Draft, entry: Entry) -> None:
-        finding, deadline = entry.finding, get_deadline(entry.finding)
+        finding = entry.finding
+        deadline = get_deadline(entry.finding)
         subject = entry.title or f"{get_place_name(entry.place)} {finding.about_code}"
         draft.add_heading(subject + _("：") + rules.extract_headline(finding.told), 2)
         draft.add_text(

@@ -22,7 +22,8 @@ from micro_projects.web.formatting import day, get_place_name
 def write_annual_report(scope: Scope, now: datetime) -> bytes:
     """Return a DOCX draft of an area's annual report."""
     area = {"place": get_place_name(scope.place), "year": scope.year}
-    years, findings = [YearSections(scope, now)], FindingSections(queries.list_year_findings(scope), now)
+    years = [YearSections(scope, now)]
+    findings = FindingSections(queries.list_year_findings(scope), now)
     draft = _start_report(
         _("%(place)s%(year)d年民生微实事年度报告（草稿）", **area),
         _("现将%(place)s%(year)d年民生微实事工作情况报告如下。", **area),
@@ -40,7 +41,8 @@ def write_annual_report(scope: Scope, now: datetime) -> bytes:
 def write_year_audit_report(scope: Scope, now: datetime) -> bytes:
     """Return a DOCX draft of an audit report on an area's whole year."""
     area = {"place": get_place_name(scope.place), "year": scope.year}
-    years, findings = [YearSections(scope, now)], FindingSections(queries.list_year_findings(scope), now)
+    years = [YearSections(scope, now)]
+    findings = FindingSections(queries.list_year_findings(scope), now)
     draft = _start_report(
         _("%(place)s%(year)d年民生微实事审计报告（草稿）", **area),
         _("现将%(place)s%(year)d年民生微实事审计情况报告如下。", **area),

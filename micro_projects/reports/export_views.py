@@ -32,7 +32,8 @@ WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 @allow("reports.read")
 def export_ledger(place: str, year: int) -> Response:
     """Send the project ledger as of now, or as at the end of ``month``."""
-    scope, at = load_scope(place, year), now()
+    scope = load_scope(place, year)
+    at = now()
     if month := request.args.get("month", "").strip():
         at = min(at, midnight(rules.parse_month_end(month, year), ZONE, 1) - datetime.resolution)
     name = f"{place}-{year}-ledger-{at.astimezone(ZONE):%Y%m%d}.xlsx"
@@ -43,7 +44,8 @@ def export_ledger(place: str, year: int) -> Response:
 @allow("reports.read")
 def export_compliance(place: str, year: int) -> Response:
     """Send the whole compliance report."""
-    scope, base_url = load_scope(place, year), current_app.extensions["settings"].base_url
+    scope = load_scope(place, year)
+    base_url = current_app.extensions["settings"].base_url
 
     def write_report() -> bytes:
         report = load_report(scope, now())

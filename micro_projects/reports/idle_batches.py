@@ -66,10 +66,8 @@ def _select_idle_batches(path: str, since: datetime) -> Select[*tuple[Any, ...]]
             SubjectRow.id == Project.id, in_batches
         ),
     ).subquery()
-    batch, moved_at = (
-        (Cycle.id, SubjectRow.place_id, Cycle.year, Cycle.batch),
-        func.max(records.c.state_since),
-    )
+    batch = (Cycle.id, SubjectRow.place_id, Cycle.year, Cycle.batch)
+    moved_at = func.max(records.c.state_since)
     return (
         select(*batch, moved_at, func.max(case((records.c.awaits_people, 1), else_=0)))
         .where(records.c.id == Cycle.id, SubjectRow.id == Cycle.id)

@@ -66,14 +66,18 @@ def _load_amounts(scope: Scope, projects: Sequence[rules.ProjectRow], at: dateti
     """Return the amounts under `AMOUNT_HEADINGS`, by project code."""
     accounts = queries.load_project_accounts(scope, at)
     outstanding = sending_queries.load_outstanding(scope.select_subjects("project"), at)
-    recoveries, remainders = queries.load_recoveries(scope, at), queries.load_remainders(scope, at)
+    recoveries = queries.load_recoveries(scope, at)
+    remainders = queries.load_remainders(scope, at)
     variations, ended = queries.load_contract_changes(scope, at)
     amounts: dict[str, Amounts] = {}
     for project in projects:
         assert project.id is not None
         account = accounts.get(project.code) or ProjectTotals(project.code, 0, 0, 0, 0, 0)
-        paid, returned, sending = Money(account.paid), Money(account.back), outstanding[project.id]
-        recovered, remainder = recoveries.get(project.id, ZERO), remainders.get(project.id, ZERO)
+        paid = Money(account.paid)
+        returned = Money(account.back)
+        sending = outstanding[project.id]
+        recovered = recoveries.get(project.id, ZERO)
+        remainder = remainders.get(project.id, ZERO)
         variation = variations.get(project.id)
         varied = project.contracted + (variation or ZERO) if project.contracted else None
         amounts[project.code] = [

@@ -85,7 +85,8 @@ def load_overview(scope: Scope, now: datetime) -> Overview:
     projects = queries.list_projects(scope, now)
     late = queries.list_late_tasks(SubjectRow.cycle_id.in_(scope.select_cycles()), now)
     turnout = queries.load_turnout(scope)
-    by_place, late_codes = rules.group_rows(projects, lambda row: row.place_id), {task.code for task in late}
+    by_place = rules.group_rows(projects, lambda row: row.place_id)
+    late_codes = {task.code for task in late}
 
     def summarise(place_ids: list[int]) -> rules.Summary:
         """Summarise these communities together."""

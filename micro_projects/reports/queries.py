@@ -144,7 +144,8 @@ def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
 
 def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals]:
     """Return each project's money at the time `at`, by code, added up as in the public statement."""
-    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    debit = aliased(LedgerAccount)
+    credit = aliased(LedgerAccount)
     keys = (SubjectRow.code, Posting.act, credit.kind, debit.kind)
     query = (
         select(*keys, func.sum(Posting.amount))

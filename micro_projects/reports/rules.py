@@ -183,7 +183,8 @@ def _spell_number(number: int) -> str:
     """Write a positive number below 10,000 in Chinese numerals, and a larger one in digits."""
     if number >= 10_000:
         return str(number)
-    digits, units = "零一二三四五六七八九", ("千", "百", "十", "")  # zh only
+    digits = "零一二三四五六七八九"  # zh only
+    units = ("千", "百", "十", "")  # zh only
     text = "".join(
         digits[digit] + (unit if digit else "")
         for digit, unit in zip(map(int, f"{number:04}"), units, strict=True)

@@ -16,7 +16,8 @@ from micro_projects.reports.rules import clean_text
 from micro_projects.tables.reproducible_output import to_xlsx_bytes
 
 HEADING_ROW = 3
-LINE_POINTS, MAX_ROW_POINTS = 15, 409
+LINE_POINTS = 15
+MAX_ROW_POINTS = 409
 A4_WIDTH = 200
 """The widest table, in characters, that is still legible when shrunk to A4."""
 
@@ -91,7 +92,8 @@ def _add_styles(book: Any) -> None:
     from openpyxl.styles import Alignment, Border, Font, NamedStyle, PatternFill, Side
 
     line = Side(style="thin", color="999999")
-    border, wrapped = Border(line, line, line, line), Alignment(vertical="center", wrap_text=True)
+    border = Border(line, line, line, line)
+    wrapped = Alignment(vertical="center", wrap_text=True)
     shade = PatternFill("solid", fgColor="EDF2F6")
     for style in (
         NamedStyle("report title", Font(size=16, bold=True), alignment=Alignment("center", "center")),
@@ -106,14 +108,16 @@ def _fill_cell(cell: Any, value: object, style: str) -> None:
     """Store a value with its Excel type."""
     cell.style = style
     if isinstance(value, Link):
-        cell.hyperlink, value = value.url, value.text
+        cell.hyperlink = value.url
+        value = value.text
     if isinstance(value, str):
         cell.value = clean_text(value)
         cell.data_type = "s"  # openpyxl takes a leading "=" for a formula
         if value.startswith(("=", "+", "-", "@")):
             cell.quotePrefix = True  # and so would Excel, once the cell is edited
     elif isinstance(value, Money):
-        cell.value, cell.number_format = Decimal(value.fen).scaleb(-2), "#,##0.00"
+        cell.value = Decimal(value.fen).scaleb(-2)
+        cell.number_format = "#,##0.00"
     else:
         cell.value = value
 
@@ -126,6 +130,7 @@ def _set_up_page(page: Any, widths: Sequence[int]) -> None:
     page.print_title_rows = f"1:{HEADING_ROW}"
     page.page_setup.orientation = "landscape"
     page.page_setup.paperSize = page.PAPERSIZE_A4 if sum(widths) <= A4_WIDTH else page.PAPERSIZE_A3
-    page.sheet_properties.pageSetUpPr.fitToPage, page.page_setup.fitToHeight = True, 0
+    page.sheet_properties.pageSetUpPr.fitToPage = True
+    page.page_setup.fitToHeight = 0
     page.page_margins.left = page.page_margins.right = 0.3
     page.oddFooter.center.text = "&P / &N"

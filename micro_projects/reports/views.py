@@ -80,7 +80,8 @@ def show_overview(place: str, year: int) -> str:
         for project in report.projects
         if all(str(getattr(project, key)) == filters[key] for key in filters)
     ]
-    sort, communities = request.args.get("sort", ""), report.communities
+    sort = request.args.get("sort", "")
+    communities = report.communities
     if (figure := sort.removeprefix("-")) in overview.FIGURES:
         communities = report.sort_communities(figure, descending=sort.startswith("-"))
     return _render_report(
@@ -120,7 +121,8 @@ def show_compliance(place: str, year: int) -> str:
 
 def _render_report(template: str, scope: Scope, **context: Any) -> str:
     """Render a report with its choice of years, areas and downloads."""
-    at, actor = now(), get_actor_or_none()
+    at = now()
+    actor = get_actor_or_none()
     return render_template(
         template,
         scope=scope,

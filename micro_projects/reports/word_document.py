@@ -19,7 +19,9 @@ from micro_projects.web.formatting import day
 from micro_projects.web.i18n.locale import language
 
 TEXT_WIDTH_MM = 156
-BODY_FONT, HEADING_FONT, SUBHEADING_FONT = "FangSong", "SimHei", "KaiTi"
+BODY_FONT = "FangSong"
+HEADING_FONT = "SimHei"
+SUBHEADING_FONT = "KaiTi"
 TITLE_FONT = PAGE_NUMBER_FONT = "SimSun"
 """In bold it stands in for the standard's title font (小标宋), which does not come with Windows."""
 LATIN_FONT = "Times New Roman"
@@ -69,13 +71,18 @@ class Draft:
 
         self._document = document = Document()
         page = document.sections[0]
-        page.page_width, page.page_height = Mm(210), Mm(297)
-        page.left_margin, page.right_margin = Mm(28), Mm(26)
-        page.top_margin, page.bottom_margin, page.footer_distance = Mm(37), Mm(35), Mm(25)
+        page.page_width = Mm(210)
+        page.page_height = Mm(297)
+        page.left_margin = Mm(28)
+        page.right_margin = Mm(26)
+        page.top_margin = Mm(37)
+        page.bottom_margin = Mm(35)
+        page.footer_distance = Mm(25)
         for name, layout in STYLES.items():
             font = _define_style(document, name, layout).font
             size = 9 if name.startswith("Table") and language() != "zh" else layout.size  # words are longer
-            font.size, font.color.rgb = Pt(size), RGBColor(0, 0, 0)
+            font.size = Pt(size)
+            font.color.rgb = RGBColor(0, 0, 0)
         _number_pages(document)
         properties = document.core_properties
         properties.author = properties.comments = ""
@@ -189,13 +196,14 @@ def _define_style(document: Any, name: str, layout: Style) -> Any:
             characters.append(OxmlElement("w:spacing", {qn("w:val"): "-5"}))  # 28 characters to a line
     characters.append(OxmlElement("w:lang", {qn("w:eastAsia"): "zh-CN"}))
     paragraph = style.paragraph_format
-    paragraph.alignment, paragraph.line_spacing = (
-        getattr(WD_ALIGN_PARAGRAPH, layout.alignment),
-        Pt(layout.line),
-    )
-    paragraph.first_line_indent, paragraph.keep_with_next = Pt(layout.first_indent), layout.keep_with_next
-    paragraph.left_indent, paragraph.right_indent = Pt(layout.left_indent), Pt(layout.right_indent)
-    paragraph.space_before, paragraph.space_after = Pt(layout.before), Pt(layout.after)
+    paragraph.alignment = getattr(WD_ALIGN_PARAGRAPH, layout.alignment)
+    paragraph.line_spacing = Pt(layout.line)
+    paragraph.first_line_indent = Pt(layout.first_indent)
+    paragraph.keep_with_next = layout.keep_with_next
+    paragraph.left_indent = Pt(layout.left_indent)
+    paragraph.right_indent = Pt(layout.right_indent)
+    paragraph.space_before = Pt(layout.before)
+    paragraph.space_after = Pt(layout.after)
     return style
 
 
@@ -230,12 +238,14 @@ def _start_table(
     from docx.shared import Mm
 
     table = document.add_table(2, len(headings), "Table Grid")
-    table.autofit, table.alignment = False, WD_TABLE_ALIGNMENT.CENTER
+    table.autofit = False
+    table.alignment = WD_TABLE_ALIGNMENT.CENTER
     for index, column in enumerate(table.columns):
         column.width = Mm(TEXT_WIDTH_MM * widths[index] / sum(widths))
         styles = ("Table Heading", "Table Figure" if index in figures else "Table Text")
         for cell, text, style in zip(column.cells, (headings[index], ""), styles, strict=True):
-            cell.width, cell.vertical_alignment = column.width, WD_CELL_VERTICAL_ALIGNMENT.CENTER
+            cell.width = column.width
+            cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
             cell.paragraphs[0].style = style
             cell.paragraphs[0].add_run(clean_text(text[:1].upper() + text[1:]))
     element = document.element.xpath("w:body/w:tbl[last()]")[0]

@@ -82,7 +82,9 @@ class ClockCheckedWork:
 
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
         """Wrap the scheduler's `work` in a callable that skips it when the system clock has jumped."""
-        self.app, self.work, self.stopped = app, work, False
+        self.app = app
+        self.work = work
+        self.stopped = False
 
     def __call__(self) -> None:
         """Run the scheduler's work once, unless the system clock has jumped.
@@ -219,12 +221,14 @@ def _run_due_items(tick_state: _TickState) -> int:
         _set_context_var(meanwhile, None),
     ):
         for _ in range(MOST_ROUNDS):
-            at, heartbeat = now(), tick_state.seen
+            at = now()
+            heartbeat = tick_state.seen
             pending = _list_next_round(previous, partial(list_pending, at))
             if not pending:
                 break
             for due, job in _select_oldest(pending):
-                done_before, done = tick_state.done, _run_item(job, due)
+                done_before = tick_state.done
+                done = _run_item(job, due)
                 paused = tick_state.done > done_before
                 tick_state.done += done
                 if not done:

@@ -149,7 +149,8 @@ class _GunicornServer(BaseApplication):  # type: ignore[misc]  # the library has
 
     def __init__(self, app: Flask, options: dict[str, Any]) -> None:
         """Create an embedded Gunicorn server for `app`, configured only by `options`."""
-        self.app, self.given = app, options
+        self.app = app
+        self.given = options
         super().__init__()
 
     def load_config(self) -> None:

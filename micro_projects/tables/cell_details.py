@@ -66,7 +66,8 @@ def _iter_ods_cells(table: bytes) -> Iterator[tuple[tuple[int, int], Mapping[byt
     """
     top = count = 0
     for row, cells in iter_elements(table, b"table-row"):
-        bottom, left = top + int(row.get(b"number-rows-repeated", 1)), 0
+        bottom = top + int(row.get(b"number-rows-repeated", 1))
+        left = 0
         for cell, content in iter_elements(cells, b"(?:covered-)?table-cell"):
             right = left + int(cell.get(b"number-columns-repeated", 1))
             if b"value-type" in cell and b"<text:" in content:

@@ -152,7 +152,8 @@ def telephone(typed: str) -> str:
     """
     stripped = typed.removesuffix(".0")
     digits = re.sub(r"[\-()]", "", stripped)
-    mobile, landline = _MOBILE.fullmatch(digits), _LANDLINE.fullmatch(digits)
+    mobile = _MOBILE.fullmatch(digits)
+    landline = _LANDLINE.fullmatch(digits)
     if mobile:
         return mobile[1]
     if landline:

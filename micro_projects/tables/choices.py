@@ -12,7 +12,8 @@ from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.tables.columns import fold_heading, normalize_heading
 from micro_projects.tables.workbook import Sheet, Value
 
-READ, SKIP = "read", "skip"
+READ = "read"
+SKIP = "skip"
 MOST_RANGES = 500
 BAD_ROWS = Refusal(
     "bad_row_numbers",
@@ -122,7 +123,8 @@ class Choices(Mapping[str, str]):
         rows: set[int] = set()
         for part in parts:
             match = require_found(_RANGE.fullmatch(part), BAD_ROWS, typed=part[:40])
-            first, last = int(match[1]), int(match[2] or match[1])
+            first = int(match[1])
+            last = int(match[2] or match[1])
             require(0 < first <= min(last, len(sheet.rows)), BAD_ROWS, typed=part)
             rows.update(range(first - 1, min(last, len(sheet.rows))))
         return rows

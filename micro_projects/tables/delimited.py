@@ -49,7 +49,8 @@ def _encodings(data: bytes) -> tuple[str, ...]:
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return ("utf-16",)
     start = data[:4096]
-    low, high = start[1::2].count(0), start[::2].count(0)
+    low = start[1::2].count(0)
+    high = start[::2].count(0)
     if len(start) < 50 * max(low, high) > 100 * min(low, high):  # a few NULs are only cell padding
         return ("utf-16-le",) if low > high else ("utf-16-be",)
     return ("utf-8-sig", "gb18030") if len(start) >= 4 * start.count(0) else ()

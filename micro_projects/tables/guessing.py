@@ -21,9 +21,12 @@ from micro_projects.tables.columns import (
 )
 from micro_projects.tables.workbook import Sheet, Value
 
-SAMPLE_ROWS, WIDEST = 60, 100
-SAME, CONTAINS, SIMILAR = 3, 2, 1
-"""How closely a heading resembles a known one."""
+SAMPLE_ROWS = 60
+WIDEST = 100
+# How closely a heading resembles a known one.
+SAME = 3
+CONTAINS = 2
+SIMILAR = 1
 
 _FILLER = re.compile(
     "^(?:所属|所在|隶属|归属|本人|个人|居民|住户|村民|选民|工作人员|人员|成员"  # zh only

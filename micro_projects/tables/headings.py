@@ -175,7 +175,8 @@ def require_no_doubts(found: Headings, table: Table) -> None:
     """Raise `Refused` if the user must decide about a column."""
     for position, key in found.doubts.items():
         heading = found.written.get(position, letter(position))
-        column, matched_count = table.by_key[key].heading, len(found.places)
+        column = table.by_key[key].heading
+        matched_count = len(found.places)
         raise Refused(
             WHICH_COLUMN, heading=heading, column=column, known=matched_count, layouts=found.layouts
         )
@@ -267,7 +268,8 @@ def _apply_choices_and_guesses(headings: Headings, table: Table, choices: Choice
         {position: (name,) for position, name in unassigned.items()},
         names,
     )
-    places, duplicates = dict(name_match.places), list(name_match.twice)
+    places = dict(name_match.places)
+    duplicates = list(name_match.twice)
     for position, key in chosen.items():
         if key and places.setdefault(key, position) != position:
             duplicates.append((places[key], position))
@@ -302,7 +304,8 @@ def describe_sheets(sheets: Sequence[Sheet], found: Headings) -> tuple[Layout, .
 
 def describe(found: Headings) -> Layout:
     """Return how a sheet was understood, for the user to check and change."""
-    sheet, samples = found.sheet, guessing.sample_columns(found.sheet, found.below)
+    sheet = found.sheet
+    samples = guessing.sample_columns(found.sheet, found.below)
     # "text:2" is one of several columns that are read as "text"
     keys = {position: key.partition(":")[0] for key, position in found.places.items()} | dict(found.chosen)
     counts = Counter(map(fold_heading, found.written.values()))
@@ -369,7 +372,8 @@ def with_unit(found: Headings, place: int) -> str:
     """Return the heading of column `place` with its money unit: its own, else the group heading's, else the
     table's.
     """
-    name, rows = found.written[place], found.sheet.rows[: found.below]
+    name = found.written[place]
+    rows = found.sheet.rows[: found.below]
     above = rows[:-2] if rows and is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(without_limit(name)) or other_unit(name) or not above:
         return name
@@ -475,13 +479,15 @@ def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[st
     """
     if row_index + 1 >= len(sheet.rows):
         return None
-    above, below = sheet.rows[row_index], sheet.rows[row_index + 1]
+    above = sheet.rows[row_index]
+    below = sheet.rows[row_index + 1]
     if all(cell != "" for cell in above) or any(_is_data(cell) for cell in below):
         return None
     joined: dict[int, tuple[str, ...]] = {}
     group_heading = ""
     for position in range(max(len(above), len(below))):
-        top, subheading = _get_cell_text(above, position), _get_cell_text(below, position)
+        top = _get_cell_text(above, position)
+        subheading = _get_cell_text(below, position)
         group_heading = top or group_heading
         if subheading:
             joined[position] = (
@@ -504,7 +510,8 @@ def _find_third_party_columns(sheet: Sheet, row_index: int) -> dict[int, tuple[s
     """
     if not 0 <= row_index < len(sheet.rows) - 1:
         return {}
-    above, below = sheet.rows[row_index], sheet.rows[row_index + 1]
+    above = sheet.rows[row_index]
+    below = sheet.rows[row_index + 1]
     if _is_sender_line(above, below):
         return {}
     owners: dict[int, str] = {}

@@ -96,7 +96,8 @@ def scan_ods(body: bytes) -> Iterator[RowMarks]:
     }
     reasons = {b"collapse": HIDDEN, b"filter": FILTERED}
     for _, table in iter_elements(body, b"table"):
-        marks, number = RowMarks(), 0
+        marks = RowMarks()
+        number = 0
         for row, cells in iter_elements(table, b"table-row"):
             end = min(number + int(row.get(b"number-rows-repeated", 1)), LAST_ROW)
             if b"<text:" in cells:

@@ -24,7 +24,8 @@ TOO_MANY = Refusal(
 )
 _START = re.compile(r"\s*<(?:!doctype\s+html|html|head|meta|style|body|table|div|!--)", re.IGNORECASE)
 _MARKUP_HINT = re.compile(r"<html|office:spreadsheet", re.IGNORECASE)
-_ROWS, _CELLS = ("tr", "row", "ss:row"), ("td", "th", "cell", "ss:cell")
+_ROWS = ("tr", "row", "ss:row")
+_CELLS = ("td", "th", "cell", "ss:cell")
 
 
 def is_markup(text: str) -> bool:
@@ -132,7 +133,8 @@ class _TableParser(HTMLParser):
         any merge.
         """
         rows, merged, spanned, _ = self._open[-1]
-        row, top = rows[-1], len(rows) - 1
+        row = rows[-1]
+        top = len(rows) - 1
         column_number = min(_parse_int_attribute(attributes.get("ss:index"), 0), WIDEST)
         while spanned.get(len(row), -1) >= top or len(row) < column_number - 1:
             row.append("")
@@ -148,7 +150,8 @@ class _TableParser(HTMLParser):
             )
             or 1
         )
-        self._span, bottom = min(column_span, WIDEST), top + row_span - 1
+        self._span = min(column_span, WIDEST)
+        bottom = top + row_span - 1
         if row_span > 1:
             spanned |= {len(row) + offset: bottom for offset in range(self._span)}
         if row_span > 1 or column_span > 1:

@@ -178,7 +178,8 @@ class _RowParser:
 
     def __init__(self, at: Headings, table: Table) -> None:
         """Prepare to parse a sheet's rows as `table`, below the headings located in `at`."""
-        self.at, self.table = at, table
+        self.at = at
+        self.table = table
         self.columns = [
             (column, position, ColumnFormat(headings.with_unit(at, position), at.sheet.typed))
             for column in table.columns
@@ -306,7 +307,8 @@ class _RowParser:
     def _is_left_out(self, number: int, filled: Sequence[int]) -> bool:
         """Return whether the user or the sheet's formatting excludes the row, and note it."""
         sheet = self.at.sheet
-        reason, struck = sheet.hidden.get(number), set(sheet.struck.get(number, ())).intersection(filled)
+        reason = sheet.hidden.get(number)
+        struck = set(sheet.struck.get(number, ())).intersection(filled)
         # A struck-out phone number is out of date; a struck-out name removes the person.
         name_position = self.at.places.get("name", self.columns[0][1] if self.columns else 0)
         if struck and (name_position in struck or 2 * len(struck) > len(filled)):
@@ -340,13 +342,15 @@ class _RowParser:
                 (column, defaults.get(column.key, cell) if cell == _NOTHING else cell, column_format)
                 for column, cell, column_format in inputs
             ]
-        cells, faults = {}, []
+        cells = {}
+        faults = []
         for column, cell, column_format in inputs:
             try:
                 cells[column.key] = self._value(column, self._replace(column, cell), column_format)
             except CellError as error:
                 heading = self.at.written.get(self.at.places.get(column.key, -1), column.heading)
-                cell_text, options = cell_types.as_text(cell), tuple(column.kind.words.values())
+                cell_text = cell_types.as_text(cell)
+                options = tuple(column.kind.words.values())
                 if error.why == EMPTY_BELOW and column.kind.merges and column.kind is not cell_types.NAME:
                     options = (DITTO, *options)
                 key = column.key if cell_text or options else ""

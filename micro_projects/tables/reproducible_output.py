@@ -24,7 +24,8 @@ def to_xlsx_bytes(book: Workbook) -> bytes:
 
 def pin_timestamps(written: BytesIO, at: datetime = _DEFAULT_TIME) -> bytes:
     """Return an Office file dated `at`, with no trace of the system clock."""
-    output, stamp = BytesIO(), f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}".encode()
+    output = BytesIO()
+    stamp = f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}".encode()
     with ZipFile(written) as parts, ZipFile(output, "w", ZIP_DEFLATED) as archive:
         for name in parts.namelist():
             part = parts.read(name)

@@ -16,8 +16,9 @@ from micro_projects.tables.hidden_rows import RowMarks
 from micro_projects.tables.workbook import OTHER_KIND, Sheet
 
 UNPACKED = 256 * 1024 * 1024
-SMALL, DENSEST = 8 * 1024 * 1024, 50
-"""Unpacked size limit: `SMALL` bytes plus `DENSEST` times the file size. Real spreadsheets compress about tenfold."""
+# Unpacked size limit: `SMALL` bytes plus `DENSEST` times the file size. Real spreadsheets compress about tenfold.
+SMALL = 8 * 1024 * 1024
+DENSEST = 50
 MEMBERS = 2000
 MOST_CELLS = 6_000_000
 """Maximum cells in a sheet's bounding range; empty ones count because they also use memory."""
@@ -42,7 +43,8 @@ TOO_MUCH = Refusal(
 )
 NO_RESULT = "#=?"
 """Placeholder for a formula without a cached result: ignored in a total row, an error in a data row."""
-_ZIP, _OLE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+_ZIP = b"PK\x03\x04"
+_OLE = b"\xd0\xcf\x11\xe0"
 _ALLOWED_COMPRESSION = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _SHEET = re.compile(r"xl/worksheets/[^/]+\.xml", re.IGNORECASE)
 _ROW = re.compile(rb"<(?:\w+:)?row\b[^>]*?\br=[\"'](\d+)[\"']")

@@ -13,7 +13,9 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 _FENCE = re.compile(r"^[ \t]*```[^\r\n]*", re.MULTILINE)
 LARGEST = 32 * 1024 * 1024
 TOP_ROWS = 40
-HIDDEN, FILTERED, STRUCK = "hidden", "filtered", "struck"
+HIDDEN = "hidden"
+FILTERED = "filtered"
+STRUCK = "struck"
 FORMULA_ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 
 Value = str | int | float | bool | date | time | timedelta

@@ -52,9 +52,12 @@ def _build_workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> 
         for column, value in enumerate(row, 1):
             cell = sheet.cell(number, column)
             if isinstance(value, Money):
-                cell.value, cell.number_format = Decimal(value.plain()), "0.00"
+                cell.value = Decimal(value.plain())
+                cell.number_format = "0.00"
             else:
-                cell.value, cell.data_type, cell.number_format = value, "s", "@"
+                cell.value = value
+                cell.data_type = "s"
+                cell.number_format = "@"
             text = value.plain() if isinstance(value, Money) else value
             widths[column - 1] = max(
                 widths[column - 1], sum(2 if ord(char) > 255 else 1 for char in text) + 2

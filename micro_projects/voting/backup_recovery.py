@@ -47,7 +47,8 @@ def _notify_of_restore(round_: Round, since: dict[str, str], now: datetime) -> N
 
     Everyone is told, because an earlier voter may have changed their ballot since the backup.
     """
-    url, place = f"/rounds/{round_.code}", queries.place_of(round_)
+    url = f"/rounds/{round_.code}"
+    place = queries.place_of(round_)
     staff = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker", "moderator"))}
     send_notification(staff, build_message(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
     if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):

@@ -20,7 +20,8 @@ from micro_projects.voting.rounds import queries, rules
 from micro_projects.web.access import permit
 from micro_projects.web.context import now
 
-UNREADABLE, REFUSED = 2, 1
+UNREADABLE = 2
+REFUSED = 1
 
 
 @click.group("round")
@@ -41,7 +42,8 @@ def round_group() -> None:
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:
     """Import a published round (.pb or .json) with its ballots, as already counted."""
     try:
-        by, place = _require_actor(login), place_queries.named(community)
+        by = _require_actor(login)
+        place = place_queries.named(community)
         permit(by, "round.import", place.id, place.path)
         file_count = actions.read(path)
         for existing in queries.imported(place.id):
@@ -52,19 +54,19 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
                 )
         for note in file_count.notes:
             click.echo(note.say(), err=True)
-        label, length = (
-            "Counted; finding out why each project was funded or not",
-            len(file_count.file.published),
-        )
+        label = "Counted; finding out why each project was funded or not"
+        length = len(file_count.file.published)
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             # Computed before the write transaction, so that it blocks no other writer.
             prepared = actions.prepare_import(file_count, lambda done, of: bar.update(done - bar.pos))
-        label, length = "Saving ballots (they appear together)", file_count.count.data.cast
+        label = "Saving ballots (they appear together)"
+        length = file_count.count.data.cast
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             round_ = batches.import_round(
                 by, place, file_count, prepared, lambda done, of: bar.update(done - bar.pos)
             )
-        code, ballots = round_.code, round_.ballots
+        code = round_.code
+        ballots = round_.ballots
     except Refused as error:
         _exit_with_error(ctx, str(path), error)
         return

@@ -166,7 +166,8 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
     idle_cycles = list_idle_cycles([proposal.cycle_id for proposal in earliest if proposal.cycle_id])
     cycle_ids = {cycle.id for cycle in idle_cycles if cycle.pack.simplified_resolve_by == "council"}
     ids = [proposal.id for proposal in earliest]
-    texts, current_opinions = versions(ids), opinion_queries.in_force(ids)
+    texts = versions(ids)
+    current_opinions = opinion_queries.in_force(ids)
     costs = {
         proposal: cost_of(texts[proposal.id], current_opinions.get(proposal.id)) for proposal in earliest
     }
@@ -232,7 +233,8 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         ]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
-        files, withheld = result_files.attached_to(notice), notice_queries.load_result_notice(round_).withheld
+        files = result_files.attached_to(notice)
+        withheld = notice_queries.load_result_notice(round_).withheld
         files = result_files.attachments(round_) if files is None else files
         files = {name: file for name, file in files.items() if name not in withheld}
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")

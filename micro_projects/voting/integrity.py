@@ -31,7 +31,10 @@ from micro_projects.voting.rounds.households import VOTES
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, SealedBallot
 from micro_projects.voting.trustees import integrity as trustee_integrity
 
-TEXT, ONE_BALLOT, RECOUNT, SECRECY = "3 text", "4 one ballot", "5 recount", "6 secrecy"
+TEXT = "3 text"
+ONE_BALLOT = "4 one ballot"
+RECOUNT = "5 recount"
+SECRECY = "6 secrecy"
 IN_A_RECORD = {"choices", "points", "receipt"}
 """The only keys a cast-vote record may contain."""
 OF_GROUPS = ("ballot.group", "ballot.ungroup")
@@ -75,10 +78,8 @@ def one_ballot() -> Iterator[Finding]:
     """Yield a finding for each voting round whose roll size, ballot count or Merkle root of who voted disagrees
     with its stored rows, and for each person on a roll twice.
     """
-    voter_counts, record_counts = (
-        _count_rows_by_round(RoundVoter) + Counter(enrolment.waiting()),
-        _count_rows_by_round(CastVoteRecord),
-    )
+    voter_counts = _count_rows_by_round(RoundVoter) + Counter(enrolment.waiting())
+    record_counts = _count_rows_by_round(CastVoteRecord)
     for round_, code in _list_rounds():
         if round_.imported:
             if round_.ballots != record_counts[round_.id]:

@@ -33,7 +33,9 @@ from micro_projects.voting.trustees import jobs as trustee_jobs
 
 Step = Callable[..., object]
 """A job step, called with (actor, round, now) and the precomputed value if the job has `ahead`."""
-UNFUNDED, EXCLUDED, UNREADY = "unfunded", "excluded", "unready"
+UNFUNDED = "unfunded"
+EXCLUDED = "excluded"
+UNREADY = "unready"
 SPENT = "spent"
 SIMPLIFIED = "simplified"
 
@@ -91,7 +93,8 @@ def freeze(due: Due, now: datetime, roll: enrolment.RollSnapshot | None = None) 
     that are unfunded, excluded or not ready.
     """
     cycle_id, action, *_ = due.key.split(":")
-    cycle, simplified = cycle_queries.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
+    cycle = cycle_queries.by_id(int(cycle_id))
+    simplified = due.key.endswith(SIMPLIFIED)
     if action == UNFUNDED:
         freezing_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif action == SPENT:

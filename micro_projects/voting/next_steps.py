@@ -82,7 +82,8 @@ def _iter_ballot_steps(scope: Scope) -> Iterator[NextStep]:
 
 
 def _iter_round_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
-    round_, wait = row.round, partial(NextStep, "round.wait", row.record)
+    round_ = row.round
+    wait = partial(NextStep, "round.wait", row.record)
     if round_.state == "void":
         if until := review_until(round_, scope.now, ("reconsidering",)):
             yield assign_step(

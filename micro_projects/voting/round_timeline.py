@@ -116,7 +116,8 @@ def build_timeline(
         closed = [_build_vote_step(round_, "done", now)] if round_.closes_at <= round_.state_since else []
         return [*closed, Step(_("本轮作废"), "done", at=round_.state_since)]
     current_index = AT[round_.state]
-    until, waits_for_paper = None, False
+    until = None
+    waits_for_paper = False
     if round_.state == "entering" and by_channel.get("paper"):
         waits_for_paper = not waiting.entered
         until = reconciliation_queries.entering_until(round_) if waits_for_paper else None

@@ -122,7 +122,8 @@ def specimen(code: str) -> Any:
 @allow("round.ask_void")
 def ask_void(code: str) -> Any:
     """File a motion to void the round."""
-    round_, form = queries.round_or_404(code), VoidForm()
+    round_ = queries.round_or_404(code)
+    form = VoidForm()
     by = get_actor()
     return handle_form(
         form,
@@ -137,7 +138,8 @@ def ask_void(code: str) -> Any:
 @allow("round.consent_void")
 def consent_void(code: str) -> Any:
     """Record the district's consent to voiding a second round in the cycle."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     with publish() as at:
         motion = void_queries.request_or_refuse(round_.id)
         require_unchanged(motion.id)

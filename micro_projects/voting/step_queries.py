@@ -75,7 +75,8 @@ def list_resident_votes(scope: Scope, *states: str) -> list[OpenRound]:
 
 @built_once
 def _select_rounds(place_ids: Sequence[int], voided_since: datetime) -> Executable:
-    other, other_subject = aliased(Round), aliased(SubjectRow)
+    other = aliased(Round)
+    other_subject = aliased(SubjectRow)
     codes = select(func.aggregate_strings(RoundProject.code, " ")).where(RoundProject.round_id == Round.id)
     follows_void = exists().where(
         other.state == "void", other_subject.id == other.id, other_subject.cycle_id == SubjectRow.cycle_id

@@ -63,7 +63,8 @@ class SlotHoldingStream:
         """Wrap the chunks `pieces` as a streamed response body that can hold a concurrency slot; none is acquired
         yet.
         """
-        self._pieces, self._seated = pieces, False
+        self._pieces = pieces
+        self._seated = False
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
 
     def sit(self) -> None:

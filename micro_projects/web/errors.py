@@ -161,7 +161,8 @@ def build_problem(refusal: Refusal, facts: dict[str, Any] | None = None, **membe
         request_id=get_request_id(),
         **members,
     )
-    problem.content_type, problem.status_code = PROBLEM, refusal.status
+    problem.content_type = PROBLEM
+    problem.status_code = refusal.status
     return problem
 
 

@@ -84,7 +84,8 @@ def write_in_group(
     """
     if db.session.registry.has():
         db.session.rollback()  # do not hold a read transaction while waiting
-    write, queue = _QueuedWrite(sent), get_queue(do)
+    write = _QueuedWrite(sent)
+    queue = get_queue(do)
     if queue.join(write):
         with queue.turn:
             _commit_batch(queue.take(), do)
@@ -122,7 +123,8 @@ def _commit_batch(
                 write.answer = error
     else:
         for write, result in zip(writes, results, strict=True):
-            write.answer, write.at = result, at
+            write.answer = result
+            write.at = at
     finally:
         for write in writes:
             write.answered.set()

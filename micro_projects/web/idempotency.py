@@ -25,7 +25,8 @@ from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.web.logout_marker import get_sign_out_prefix
 from micro_projects.web.models import SentForm
 
-PAGE, WORDS = "page", "words"
+PAGE = "page"
+WORDS = "words"
 ONCE = "once"
 """Name of the field holding the page token."""
 FIRST = "once-first"
@@ -42,7 +43,8 @@ DONE_BEFORE = Refusal(
     N_("请返回上一页，刷新后就能看到。"),
     409,
 )
-_LED, _ANEW = "led", "anew"
+_LED = "led"
+_ANEW = "anew"
 
 
 class DuplicateSubmission(Exception):  # noqa: N818 - an answer, not an error
@@ -57,7 +59,8 @@ def require_new(what: str, now: datetime) -> None:
         return
     if _is_duplicate(what, now):
         raise DuplicateSubmission
-    digest, execute = bytes.fromhex(g.sent), db.session.connection().execute
+    digest = bytes.fromhex(g.sent)
+    execute = db.session.connection().execute
     execute(*_build_cleanup(digest, now - KEPT))
     execute(_INSERT_SUBMISSION, {"digest": digest, "at": now})
 

@@ -85,7 +85,8 @@ def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
         _require_valid_flag(key and equals, f"{argument}: not COLUMN:OLD=NEW with one of {known_headings}")
         values.setdefault(key, {})[clean_line(old)] = clean_line(new)
     sheets = (argument.partition("=") for argument in get_flag("--sheet"))
-    heading_rows, hidden = _group_by_sheet("--heading-row"), "".join(get_flag("--hidden-rows"))
+    heading_rows = _group_by_sheet("--heading-row")
+    hidden = "".join(get_flag("--hidden-rows"))
     _require_valid_flag(
         all(map(str.isdecimal, heading_rows.values())), "--heading-row takes one row number per sheet"
     )

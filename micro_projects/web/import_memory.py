@@ -31,7 +31,8 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
     Without `layouts`, the file's heading signatures come from the confirming form.
     """
     if layouts:
-        choices, signatures = layouts[0].choices, [layout.signature for layout in layouts]
+        choices = layouts[0].choices
+        signatures = [layout.signature for layout in layouts]
     else:
         signatures = request.form.getlist("layout") if has_request_context() else []
     signatures = [
@@ -39,7 +40,8 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
         for candidate in dict.fromkeys(signatures[:MOST])
         if len(candidate) == 64 and candidate.isalnum()
     ]
-    reusable, scope = _filter_reusable_choices(table, choices), _build_scope(table, place)
+    reusable = _filter_reusable_choices(table, choices)
+    scope = _build_scope(table, place)
     if not signatures:
         return
     if reusable.columns or reusable.sheets or reusable.meanings:

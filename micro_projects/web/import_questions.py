@@ -111,9 +111,11 @@ def build_column_questions(
 ) -> ColumnQuestions | None:
     """Return what the user can change about a parsed or refused file; None if it is not a table at all."""
     if isinstance(found, Refused):
-        unread, layouts = found.facts.get("headings", ()), found.facts.get("layouts", ())
+        unread = found.facts.get("headings", ())
+        layouts = found.facts.get("layouts", ())
     else:
-        unread, layouts = found.unread, getattr(found, "layouts", ())
+        unread = found.unread
+        layouts = getattr(found, "layouts", ())
     row_faults: Sequence[Fault] = getattr(found, "faults", ()) if faults is None else faults
     if not (layouts or unread or faults):
         return None

@@ -29,8 +29,10 @@ from micro_projects.web.pending_disclosure import WouldPublish
 from micro_projects.web.security import referring_path, same_site
 from micro_projects.web.transactions import begin_write
 
-SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
-"""Field names on the preview page: the digest, the back button and the originating URL."""
+# Field names on the preview page: the digest, the back button and the originating URL.
+SEEN = "preview-seen"
+BACK = "preview-back"
+FROM = "preview-from"
 WANTED = "preview-wanted"
 """Name of the button that asks for a preview where it is optional."""
 ASK = "ask-first"
@@ -59,7 +61,9 @@ class PreviewRequired(Exception):  # noqa: N818 - an answer, not an error
         `changed` means that the user already confirmed a preview that no longer matches.
         """
         super().__init__(digest)
-        self.would, self.digest, self.changed = would, digest, changed
+        self.would = would
+        self.digest = digest
+        self.changed = changed
 
 
 class GoBack(Refused):

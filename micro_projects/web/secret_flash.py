@@ -18,7 +18,8 @@ from nacl.exceptions import CryptoError
 from nacl.secret import SecretBox
 
 LIFE = timedelta(minutes=15)
-_KEY, _WHICH = "handed", "n"
+_KEY = "handed"
+_WHICH = "n"
 
 
 def store_secret(at: str, value: Any, now: datetime) -> str:

@@ -12,7 +12,9 @@ from micro_projects.web.i18n.messages import Sentence, build_message, translate_
 FAR_FACTOR = 2
 ZERO_FACTOR = 7
 """From this ratio on, a zero too many or too few is the likeliest cause."""
-ESTIMATE, BUDGET, AWARD = N_("估算"), N_("立项金额"), N_("中选金额")
+ESTIMATE = N_("估算")
+BUDGET = N_("立项金额")
+AWARD = N_("中选金额")
 _FAR = N_("%(code)s：填的是%(amount)s，和%(basis)s%(expected)s相差很大，请核对。")
 _EXTRA_ZERO = N_("%(code)s：填的是%(amount)s，%(basis)s只有%(expected)s。是不是多写了一个0？")
 _MISSING_ZERO = N_("%(code)s：填的是%(amount)s，%(basis)s却是%(expected)s。是不是少写了一个0？")

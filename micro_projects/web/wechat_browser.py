@@ -32,7 +32,8 @@ def explain_download(response: Response) -> Response:
     if not is_download or "text/html" not in request.headers.get("Accept", ""):  # a script or mini-program
         return response
     response.close()
-    path, query = quote(request.path), list(request.args.items(multi=True))
+    path = quote(request.path)
+    query = list(request.args.items(multi=True))
     page = render_template(
         "_frame/wechat_download.html",
         file_url=f"{current_app.extensions['settings'].base_url}{path}?{urlencode(query)}".rstrip("?"),

@@ -32,7 +32,8 @@ class _DrainableBuffer(io.RawIOBase):
 
     def emptied(self) -> bytes:
         """Return and clear the buffered bytes."""
-        chunk, self._pending = b"".join(self._pending), []
+        chunk = b"".join(self._pending)
+        self._pending = []
         return chunk
 
 
@@ -49,7 +50,8 @@ def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
 def _build_zip_info(path: str) -> zipfile.ZipInfo:
     """Return a ZIP entry with a fixed timestamp and permissions."""
     member = zipfile.ZipInfo(path, BEGINNING)
-    member.create_system, member.external_attr = UNIX, A_FILE
+    member.create_system = UNIX
+    member.external_attr = A_FILE
     return member
 
 

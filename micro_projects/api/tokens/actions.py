@@ -45,7 +45,8 @@ def exchange_code(app: str, code: str, verifier: str, now: datetime) -> tuple[st
     if row is None or (row.app, row.challenge) != (app, rules.derive_challenge(verifier)):
         return None
     token = secrets.token_urlsafe(32)
-    row.secret_hash, row.challenge = rules.hash_secret(token), ""
+    row.secret_hash = rules.hash_secret(token)
+    row.challenge = ""
     row.expires_at = now + rules.TOKEN_LIFETIME
     return token, row.scope
 

@@ -41,7 +41,8 @@ def derive_challenge(verifier: str) -> str:
 
 def list_invalid_parameters(query: Mapping[str, str], apps: Mapping[str, str]) -> list[str]:
     """Return the names of an authorization request's invalid parameters. `apps` maps names to redirect URIs."""
-    registered, scopes = apps.get(query.get("client_id", "")), set(query.get("scope", "").split())
+    registered = apps.get(query.get("client_id", ""))
+    scopes = set(query.get("scope", "").split())
     checks = {
         "client_id": registered,
         "redirect_uri": query.get("redirect_uri") in (None, "", registered),

@@ -22,7 +22,8 @@ from micro_projects.web.transactions import begin_write
 @allow("api.authorize")
 def authorize() -> Any:
     """Ask for consent, then send the resident back to the app with a code or a refusal."""
-    query, apps = request.args, queries.get_apps()
+    query = request.args
+    apps = queries.get_apps()
     invalid = rules.list_invalid_parameters(query, apps)
     if invalid:
         names = ", ".join(invalid)
@@ -42,7 +43,8 @@ def authorize() -> Any:
     granted = [scope for scope in scopes if scope in request.form.getlist("scope")]
     if not granted or request.form.get("decision") != "allow":
         return _return_to_app(error="access_denied")
-    by, epoch = get_actor(), current_user.epoch
+    by = get_actor()
+    epoch = current_user.epoch
     with begin_write() as at:
         code = actions.authorize_app(by, epoch, app, granted, query["code_challenge"], at)
     return _return_to_app(code=code)

@@ -107,7 +107,8 @@ class Follow(Body):
 @v1.response(200, Token)
 def issue_token(body: dict[str, Any]) -> Any:
     """Exchange an authorization code for an access token."""
-    app, issued = body["client_id"], None
+    app = body["client_id"]
+    issued = None
     _require_registered(app)
     # Look first, so that a guessed code never takes the write lock.
     if body.get("redirect_uri") in (None, "", get_apps().get(app)) and find_by_secret(body["code"], now()):
@@ -126,7 +127,8 @@ def issue_token(body: dict[str, Any]) -> Any:
 @v1.alt_response(200, description="The token in the form is revoked, or was not valid.", success=True)
 def revoke_token(body: dict[str, Any] | None = None) -> Any:
     """Sign out: revoke the token in the form or, without one, the bearer token."""
-    secret, app = (body or {}).get("token"), (body or {}).get("client_id")
+    secret = (body or {}).get("token")
+    app = (body or {}).get("client_id")
     if not (secret or get_bearer_token()):
         return build_oauth_error("invalid_request", "Send the token as application/x-www-form-urlencoded.")
     require(secret or current_user.is_authenticated, NO_TOKEN)
@@ -135,7 +137,8 @@ def revoke_token(body: dict[str, Any] | None = None) -> Any:
     if token := find_by_secret(secret or get_bearer_token(), now()):
         if app and app != token.app:
             return build_oauth_error("invalid_grant", "The token was issued to another app.")
-        owner, token_id = Actor(token.person_id, ""), token.id
+        owner = Actor(token.person_id, "")
+        token_id = token.id
         get_security_notes().account = owner.id
         with begin_write() as at:
             actions.revoke_tokens(owner, at, token_id=token_id)

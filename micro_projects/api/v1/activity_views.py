@@ -182,7 +182,8 @@ def _build_page(listings: list[Listing], query: dict[str, Any]) -> dict[str, Any
 
 
 def _present_activity(listing: Listing) -> dict[str, Any]:
-    activity, own = listing.activity, listing.own
+    activity = listing.activity
+    own = listing.own
     row: dict[str, Any] = {
         "activity": activity,
         "contact": None if listing.is_over else activity.contact,

@@ -87,7 +87,8 @@ def edit_proposal(body: dict[str, Any], code: str) -> None:
 
     The text can change until screening; once it has a supporter, only by typos. Earlier versions stay public.
     """
-    by, proposal = get_actor(), _get_own_proposal(code)
+    by = get_actor()
+    proposal = _get_own_proposal(code)
     location = Location(read_position(body), body.get("grid", ""))
 
     def edit(at: datetime) -> None:
@@ -148,7 +149,8 @@ def withdraw_proposal(code: str) -> None:
 @v1.response(204)
 def appeal_screening(body: dict[str, Any], code: str) -> None:
     """Appeal, once, against a failed screening or a return at prior review."""
-    proposal, form = _get_own_proposal(code), AppealForm(**as_submission(body))
+    proposal = _get_own_proposal(code)
+    form = AppealForm(**as_submission(body))
     require_valid(form)
 
     def appeal(at: datetime) -> None:

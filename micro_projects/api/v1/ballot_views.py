@@ -73,7 +73,8 @@ def cast_ballot(body: dict[str, Any], code: str) -> Any:
 
     To change a vote, use a new Idempotency-Key: choices are not stored with a key, so they cannot be compared.
     """
-    by, round_ = get_actor(), round_queries.round_or_404(code)
+    by = get_actor()
+    round_ = round_queries.round_or_404(code)
     if body["points"] and round_.form != "points":
         reject_fields({"points": ["Only a points ballot takes points."]})
     ballot = Ballot(tuple(body["choices"]), tuple(body["points"]))

@@ -151,7 +151,8 @@ def _build_page(rows: Sequence[comment_queries.DisplayedComment], query: dict[st
 @v1.response(201, Created)
 def post_comment(body: dict[str, Any], code: str) -> Any:
     """Comment on a proposal."""
-    proposal, form = queries.get_public_proposal(code), CommentOrQuestionForm(**as_submission(body))
+    proposal = queries.get_public_proposal(code)
+    form = CommentOrQuestionForm(**as_submission(body))
     require_valid(form, public=["text"])
 
     def post(at: datetime) -> str:
@@ -172,7 +173,8 @@ def post_comment(body: dict[str, Any], code: str) -> Any:
 @v1.response(201, Created)
 def post_reply(body: dict[str, Any], code: str, comment: str) -> Any:
     """Reply to a comment."""
-    proposal, form = queries.get_public_proposal(code), ReplyForm(**as_submission(body))
+    proposal = queries.get_public_proposal(code)
+    form = ReplyForm(**as_submission(body))
     parent = comment_queries.by_token(comment, proposal.id)
     require_valid(form, public=["text"])
     reply = write_once(
@@ -191,7 +193,8 @@ def post_reply(body: dict[str, Any], code: str, comment: str) -> Any:
 @v1.response(204)
 def edit_comment(body: dict[str, Any], code: str, comment: str) -> None:
     """Edit the resident's own comment or reply."""
-    proposal, form = queries.get_public_proposal(code), RevisionForm(**as_submission(body))
+    proposal = queries.get_public_proposal(code)
+    form = RevisionForm(**as_submission(body))
     row = comment_queries.by_token(comment, proposal.id)
     require_valid(form, public=["text"])
 

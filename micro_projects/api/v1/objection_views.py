@@ -152,6 +152,7 @@ def accept_objection_answer(code: str) -> None:
 @v1.response(204)
 def appeal_objection(body: dict[str, Any], code: str) -> None:
     """Appeal a rejection to the next level."""
-    objection, form = objection_queries.find(code).objection, forms.Appeal(**as_submission(body))
+    objection = objection_queries.find(code).objection
+    form = forms.Appeal(**as_submission(body))
     require_valid(form)
     write_once(lambda at: actions.appeal(get_actor(), objection, form.text.data, at), creates=True)

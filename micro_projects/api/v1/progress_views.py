@@ -94,7 +94,8 @@ class Payment(Schema):
 def get_project_progress(code: str) -> Any:
     """Get a project's milestones, photos, news and next steps. A project in the state imported has none (404)."""
     shown = project_page(code, now())
-    page, rows = shown["project_page"], shown["plan"].rows if shown["plan"] else []
+    page = shown["project_page"]
+    rows = shown["plan"].rows if shown["plan"] else []
     return {
         "status": shown["headline"] or shown["state_label"],
         "cost": shown["cost_sentence"],

@@ -265,7 +265,8 @@ def get_proposal_history(code: str) -> Any:
     """Get where a proposal stands, and each step that led there."""
     page = page_queries.load_proposal_page(code)
     require(page.proposal.is_public, rules.NO_PROPOSAL)
-    events, deferral = display.build_timeline(page.proposal), deferrals.explain_deferral(page)
+    events = display.build_timeline(page.proposal)
+    deferral = deferrals.explain_deferral(page)
     held = holds.of_subject(page.proposal.id)
     return {
         "status": display.held_sentence(page, held)
@@ -291,7 +292,9 @@ def submit_proposal(body: dict[str, Any]) -> Any:
     require_valid(form, public=FIELD_SPECS)
     if not form.complete():
         reject_fields(form.errors)
-    by, batch, text = get_actor(), _choose_batch(body), form.words()
+    by = get_actor()
+    batch = _choose_batch(body)
+    text = form.words()
     location = Location(read_position(body), body.get("grid", ""))
 
     def submit(at: datetime) -> str:

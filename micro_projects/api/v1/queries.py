@@ -157,7 +157,8 @@ def list_notices(query: Query) -> Rows:
 
 def list_projects(query: Query) -> Rows:
     """Return a page of projects by descending code, including those known only from an imported ledger."""
-    photo, line = photo_queries.first(Project.proposal_id).label("photo"), ImportedProject
+    photo = photo_queries.first(Project.proposal_id).label("photo")
+    line = ImportedProject
     native = _select_subjects(
         Project,
         query,

@@ -75,7 +75,8 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
 
     def report(at: datetime) -> str:
         """Open the service request and return its code."""
-        duty, photo = form.get_duty(), load_photo(body)
+        duty = form.get_duty()
+        photo = load_photo(body)
         return problem_report_actions.report(
             get_actor(), community, form.text.data, at, duty=duty, spot=form.spot(), photo=photo
         ).code
@@ -91,7 +92,8 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
 @v1.response(201, Created)
 def report_on_project(body: dict[str, Any], code: str) -> Any:
     """Report a problem with a project."""
-    project, form = project_queries.project(code), Report(signed_in=True, worker=False, **as_submission(body))
+    project = project_queries.project(code)
+    form = Report(signed_in=True, worker=False, **as_submission(body))
     require_valid(form, public=["text"])
 
     def report(at: datetime) -> str:

@@ -121,10 +121,8 @@ def get_result(code: str) -> Any:
     """Get a round's result, once it is counted."""
     round_ = round_queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
-    result, redacted = (
-        result_pages.build_result_page(round_),
-        "explanations" in notice_queries.load_result_notice(round_).withheld,
-    )
+    result = result_pages.build_result_page(round_)
+    redacted = "explanations" in notice_queries.load_result_notice(round_).withheld
     return {
         "adopted": round_.state == "adopted",
         "disputed": round_.state == "counted" and could_change(round_),

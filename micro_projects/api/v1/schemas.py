@@ -100,7 +100,8 @@ class Label(fields.String):
     def __init__(self, labels: Mapping[str, str], attribute: str, **kwargs: Any) -> None:
         """Look the object's `attribute` up in `labels`."""
         super().__init__(**kwargs)
-        self.labels, self.source = labels, attribute
+        self.labels = labels
+        self.source = attribute
 
     def get_value(self, obj: Any, *args: Any, **kwargs: Any) -> str | None:  # type: ignore[override]
         """Return the label, or None without a value."""

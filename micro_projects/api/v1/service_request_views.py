@@ -90,7 +90,8 @@ def list_my_reports(query: dict[str, Any]) -> Any:
 @v1.response(200, ReportDetail)
 def get_report(code: str) -> Any:
     """Get a reported problem and its answer."""
-    report, reader = service_request_queries.by_code(code), get_private_reader()
+    report = service_request_queries.by_code(code)
+    reader = get_private_reader()
     is_own = reader is not None and reader.id in service_request_queries.reporters(report)
     viewer = pages.ViewerRoles(reader if is_own else None, None, handles=False, shows=False)
     history = pages.build_history(report, service_request_queries.load_history(report), viewer)

@@ -15,7 +15,10 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.state_machine import CLOCK, Machine
 
-TRANSITIONS, CLOCKED, ONCE, STUCK = "1 transitions", "11 clock", "13 once", "14 stuck"
+TRANSITIONS = "1 transitions"
+CLOCKED = "11 clock"
+ONCE = "13 once"
+STUCK = "14 stuck"
 UNNAMED = frozenset({"mediation"})
 """Kinds whose transitions are audited anonymously, so a missing person does not mean the scheduler."""
 Move = tuple[str, str, str, int | None]

@@ -44,7 +44,8 @@ class DatePlaceholder(TimePlaceholder):
         return literal_column(f":{_format_parameter_name('day', self.by)}", Date())
 
 
-NOW, TODAY = TimePlaceholder(), DatePlaceholder()
+NOW = TimePlaceholder()
+TODAY = DatePlaceholder()
 Moment = datetime | TimePlaceholder
 Day = date | DatePlaceholder | BindParameter[date]
 

@@ -76,19 +76,24 @@ def replace_file(old_id: int | None, new_id: int) -> None:
 def seal(row: File) -> None:
     """Redact a file, hiding its content and description. The caller checks permissions."""
     if not row.is_withheld:
-        row.sealed_alt, row.alt = row.alt, rules.WITHHELD_ALT
+        row.sealed_alt = row.alt
+        row.alt = rules.WITHHELD_ALT
 
 
 def unseal(row: File) -> None:
     """Lift a file's redaction and restore its description, unless it was destroyed."""
     if row.sealed_alt:
-        row.alt, row.sealed_alt = row.sealed_alt, None
+        row.alt = row.sealed_alt
+        row.sealed_alt = None
 
 
 def destroy(row: File) -> None:
     """Erase a redacted file's description now and its content after commit; the daily sweep removes any leftovers."""
-    row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
-    row.perceptual_hash, row.invoice_reading = "", None
+    row.alt = rules.DESTROYED_ALT
+    row.sealed_alt = ""
+    token = row.token
+    row.perceptual_hash = ""
+    row.invoice_reading = None
 
     def delete_content() -> None:
         """Delete the destroyed file's content from the storage, ignoring storage errors."""

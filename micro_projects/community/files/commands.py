@@ -23,10 +23,8 @@ def copy(source: str, target: str) -> None:
     The server can stay running. Files already in TARGET are skipped.
     """
     settings = current_app.extensions["settings"]
-    source_store, target_store = (
-        storage_backends.open_store(source, settings),
-        storage_backends.open_store(target, settings),
-    )
+    source_store = storage_backends.open_store(source, settings)
+    target_store = storage_backends.open_store(target, settings)
     if fault := source_store.fault() or target_store.fault():
         raise WrongSetting(fault)
     recorded = queries.list_recorded_files()

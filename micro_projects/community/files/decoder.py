@@ -30,7 +30,8 @@ from typing import IO, Any
 from PIL import ExifTags, Image, ImageOps
 
 JPEG_QUALITY = 82
-HASH_SIDE, HASH_FREQUENCIES = 32, 12
+HASH_SIDE = 32
+HASH_FREQUENCIES = 12
 HASH_MARGINS = (0, 0.03, 0.06, 0.09)
 """The shares cut from each edge before hashing, so that a cropped copy matches one of the hashes."""
 PLUGINS = {
@@ -43,12 +44,14 @@ PLUGINS = {
 """What Pillow would import halfway through an image, when files can no longer be opened. EXIF is in TIFF format."""
 
 _JPEG_MARKER = re.compile(rb"\xff[^\x00\xd0-\xd7\xff]")
-_START_OF_SCAN, _END_OF_IMAGE = b"\xff\xda", b"\xff\xd9"
+_START_OF_SCAN = b"\xff\xda"
+_END_OF_IMAGE = b"\xff\xd9"
 _SCAN_HEADERS = (_START_OF_SCAN, b"\xff\xc4", b"\xff\xdb", b"\xff\xdd")
 _SCAN_NOISE = b"".join(bytes([*range(100, 255), 0xFF, restart]) for restart in range(0xD0, 0xD8)) * 2
 
 _PR_SET_NO_NEW_PRIVS = 38
-_LANDLOCK_CREATE_RULESET, _LANDLOCK_RESTRICT_SELF = 444, 446
+_LANDLOCK_CREATE_RULESET = 444
+_LANDLOCK_RESTRICT_SELF = 446
 _LANDLOCK_FILE_RIGHTS = {1: 13, 2: 14, 3: 15, 4: 15}
 """How many file-system rights each version of Landlock knows; later versions know at least 16."""
 
@@ -90,7 +93,8 @@ def _lower_limit(limit: int, value: int) -> None:
 
 def get_landlock_version() -> int:
     """Return the version of Landlock that this process can use; 0 before Linux 5.13, or if it is switched off."""
-    version, long = 0, ctypes.c_long
+    version = 0
+    long = ctypes.c_long
     if sys.platform == "linux":
         version = ctypes.CDLL(None).syscall(long(_LANDLOCK_CREATE_RULESET), None, long(0), long(1))
     return max(int(version), 0)
@@ -102,7 +106,8 @@ def _apply_landlock() -> None:
 
     This also covers what needs no descriptor: deleting files and tracing other processes.
     """
-    libc, long = ctypes.CDLL(None, use_errno=True), ctypes.c_long
+    libc = ctypes.CDLL(None, use_errno=True)
+    long = ctypes.c_long
     version = get_landlock_version()
     if not version:
         return
@@ -169,7 +174,8 @@ def _load_reduced(stream: IO[bytes], image_format: str, width: int) -> Image.Ima
 
 def _strip_jpeg_trailer(body: bytes) -> bytes:
     """Return a JPEG up to the first marker after its scans, where phones append data of their own."""
-    position, has_scan = 2, False
+    position = 2
+    has_scan = False
     while marker := _JPEG_MARKER.search(body, position):
         length = int.from_bytes(body[marker.end() : marker.end() + 2])
         if has_scan and (marker[0] not in _SCAN_HEADERS or length > 1024):  # no header is that long
@@ -285,7 +291,8 @@ def main() -> None:
     try:
         header, files = _run_job(json.loads(sys.argv[1]))
     except Exception as error:
-        header, files = {"error": repr(error)}, []
+        header = {"error": repr(error)}
+        files = []
     sys.stdout.buffer.writelines([json.dumps(header).encode(), b"\n", *files])
     sys.stdout.buffer.flush()
 

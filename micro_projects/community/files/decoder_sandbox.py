@@ -60,7 +60,8 @@ def decode_photo(body: bytes) -> DecodedPhoto:
     header, jpeg_data = _decode_in_sandbox(body, rules.WIDTHS)
     try:
         width, height = (int(side) for side in header["size"])
-        files, start = {}, 0
+        files = {}
+        start = 0
         for name, length in zip(rules.WIDTHS, header["lengths"], strict=True):
             files[str(name)] = jpeg_data[start : start + length]
             start += length
@@ -136,7 +137,8 @@ def run_script(script: Path, job: Mapping[str, Any], body: bytes, libraries: tup
 
 def _read_decoder_output(pipe: IO[bytes]) -> bytes:
     """Read the decoder's output with a timeout and, unlike `communicate`, a size limit."""
-    deadline, output = time.monotonic() + TIMEOUT_SECONDS, bytearray()
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    output = bytearray()
     with selectors.DefaultSelector() as selector:
         selector.register(pipe, selectors.EVENT_READ)
         while (remaining := deadline - time.monotonic()) > 0 and selector.select(remaining):

@@ -38,7 +38,8 @@ def check_file_hashes() -> Iterator[Finding]:
     This reads every file, so only ``doctor --files`` runs it. Files that are missing entirely are reported by
     `check_files_exist`.
     """
-    store, recorded = storage.store(), queries.list_recorded_files()
+    store = storage.store()
+    recorded = queries.list_recorded_files()
     db.session.rollback()  # do not hold a transaction while reading every file
     tokens = set() if store.fault() else set(store.tokens())
     for token, part, sha256 in (file for file in recorded if file.token in tokens):

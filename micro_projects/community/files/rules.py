@@ -19,7 +19,8 @@ MOST_PIXELS = {
 """Pixel limits by format. Phones reach 200 million; only JPEG can be decoded at a reduced scale."""
 WIDTHS = (480, 960, 1920)
 ALT_CHARACTERS = 200
-WITHHELD_ALT, DESTROYED_ALT = "（已遮盖）", "（已遮盖，已销毁）"  # zh only
+WITHHELD_ALT = "（已遮盖）"  # zh only
+DESTROYED_ALT = "（已遮盖，已销毁）"  # zh only
 
 READERS = frozenset({"worker", "officer", "district", "finance", "affairs", "moderator", "committee"})
 """Roles that may open non-public files in their area.

@@ -169,7 +169,8 @@ class Bucket:
 
     def __init__(self, url: str, settings: Settings) -> None:
         """Create a store for uploaded files in the S3 bucket and key prefix named by `url`."""
-        self.url, self._settings = url, settings
+        self.url = url
+        self._settings = settings
         parts = urlsplit(url)
         self.name = parts.netloc
         self._prefix = f"{parts.path.strip('/')}/".removeprefix("/")

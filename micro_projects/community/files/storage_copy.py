@@ -36,7 +36,8 @@ def copy(
             bodies = {name: source.read(token, name) for name in source.parts(token)}
         except FileNotFoundError:
             continue  # the upload's transaction was rolled back in the meantime
-        target_parts, changed = target.parts(token), False
+        target_parts = target.parts(token)
+        changed = False
         if choose:
             target_bodies = {name: target.read(token, name) for name in target_parts}
             resolved = {
@@ -54,7 +55,8 @@ def copy(
                 _sha256(target.read(token, name)) == _sha256(body), rules.NOT_THE_SAME, name=f"{token}/{name}"
             )
             size += len(body)
-        files, parts = files + 1, parts + len(bodies)
+        files = files + 1
+        parts = parts + len(bodies)
     return CopyTotals(files, parts, size)
 
 

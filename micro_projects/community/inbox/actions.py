@@ -127,7 +127,9 @@ def _build_pending_message(
 
 def _insert_or_queue(messages: Iterable[_Message]) -> None:
     """Insert notifications directly up to `rules.IN_AN_ACT` recipients, and queue larger ones as mailings."""
-    immediate, mailings, room = [], [], rules.IN_AN_ACT
+    immediate = []
+    mailings = []
+    room = rules.IN_AN_ACT
     for message in messages:
         if len(message.people) <= max(room, rules.FEW):
             immediate.append(message)
@@ -158,10 +160,8 @@ def deliver_next() -> bool:
 
 
 _MAILING = cast(Table, Mailing.__table__)
-_INSERT_NOTIFICATION, _INSERT_MAILING = (
-    insert(cast(Table, Notification.__table__)).inline(),
-    insert(_MAILING).inline(),
-)
+_INSERT_NOTIFICATION = insert(cast(Table, Notification.__table__)).inline()
+_INSERT_MAILING = insert(_MAILING).inline()
 _current_batch: ContextVar[list[_Message] | None] = ContextVar("letters_together", default=None)
 
 
@@ -222,7 +222,8 @@ def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
     elif rows[-1].stopped_at is None:
         return
     for row in rows:
-        row.since, row.stopped_at = now, None
+        row.since = now
+        row.stopped_at = None
     audit_trail.write_audit_entry(by, "letters.follow", Subject(subject.kind, subject.id), now)
 
 
@@ -241,10 +242,8 @@ def add_followers(people: Iterable[int | None], ref: Subject, now: datetime) -> 
     it.
     """
     existing_ids = {row.person_id for row in queries.list_follows(ref.id)}
-    new_ids, since = (
-        sorted({person_id for person_id in people if person_id is not None} - existing_ids),
-        bulk.encode_instant(now),
-    )
+    new_ids = sorted({person_id for person_id in people if person_id is not None} - existing_ids)
+    since = bulk.encode_instant(now)
     bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new_ids])
 
 

@@ -43,10 +43,8 @@ def notify_of_notice(notice: Any, subjects: Sequence[Subject], now: datetime) ->
     """Notify the followers of a new notice's subjects, except interested parties, who are notified separately."""
     with queries.preload_followers([ref.id for ref in subjects]), actions.batch_notifications():
         followed_subjects = [ref for ref in subjects if queries.followers(ref.id)]
-        titles, interested_ids = (
-            queries.titles(followed_subjects),
-            interested_parties.find_by_subject(followed_subjects),
-        )
+        titles = queries.titles(followed_subjects)
+        interested_ids = interested_parties.find_by_subject(followed_subjects)
         for ref in followed_subjects:
             already_notified = interested_ids.get(ref.id, ())
             actions.send_to_followers(

@@ -17,15 +17,19 @@ WITHHELD = N_("这条消息的内容已遮盖。")
 DISCLOSED = N_("您关注的项目有新进展，请打开看看。")
 """Stored with the fact `entry` in place of a disclosure's text; the log entry's text is displayed instead."""
 
-ORDINARY, DEADLINE, VOTE = 0, 1, 2
+ORDINARY = 0
+DEADLINE = 1
+VOTE = 2
 WEIGHTS = {
     ORDINARY: N_("所有的：有期限的马上通知，其他的每天傍晚合成一条"),
     DEADLINE: N_("只要有期限、等我办的事"),
     VOTE: N_("只要投票和征集提案"),
 }
 """Labels for the preference that sets the minimum weight to forward."""
-FEW, IN_AN_ACT, IN_A_MAILING = 10, 100, 300
-"""Recipients: always notified directly; notified directly per call; per queued mailing."""
+# Recipients: always notified directly; notified directly per call; per queued mailing.
+FEW = 10
+IN_AN_ACT = 100
+IN_A_MAILING = 300
 EVENING = 18
 """Local hour of the daily digest of ordinary notifications."""
 

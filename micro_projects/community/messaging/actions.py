@@ -163,7 +163,8 @@ def forward_notifications(person_id: int, now: datetime, others: Iterable[int] =
     by_person: dict[int, list[Notification]] = {}
     for notification in notifications:
         by_person.setdefault(notification.person_id, []).append(notification)
-    preferences, rows = queries.choices([*by_person]), []
+    preferences = queries.choices([*by_person])
+    rows = []
     for recipient_id in _find_unsubscribed({id_: choice.channel for id_, choice in preferences.items()}):
         by_person[recipient_id] = [
             notification

@@ -29,7 +29,8 @@ def record_results(channel: str, results: Sequence[SendError | None], now: datet
     state = _get_state(channel)
     errors = [result for result in results if result is not None]
     if len(errors) < len(results):
-        state.succeeded_at, state.failures = now, 0
+        state.succeeded_at = now
+        state.failures = 0
     else:
         state.failures += sum(not error.personal for error in errors)
     if errors:
@@ -53,7 +54,8 @@ def record_delivery(channel: str) -> None:
 def record_error(channel: str, error: str, now: datetime) -> None:
     """Store a channel's last error and log its code. The rest is the provider's text, which may quote a message."""
     state = _get_state(channel)
-    state.failed_at, state.error = now, error
+    state.failed_at = now
+    state.error = error
     _log.warning("channel %s failed: %s (see /delivery)", channel, state.error_code)
 
 

@@ -27,7 +27,8 @@ class Mailer:
     """Sends e-mail. Inside a ``with`` block, all messages share one connection and one login."""
 
     def __init__(self, settings: Settings, timeout: float) -> None:
-        self._settings, self._timeout = settings, timeout
+        self._settings = settings
+        self._timeout = timeout
         self._lock = threading.Lock()
         self._connection: smtplib.SMTP | None = None
         self._login_failure: OSError | None = None
@@ -37,13 +38,16 @@ class Mailer:
         self._in_batch = True
 
     def __exit__(self, *_error: object) -> None:
-        self._in_batch, self._login_failure = False, None
+        self._in_batch = False
+        self._login_failure = None
         self._disconnect()
 
     def __call__(self, to: str, message: Message) -> None:
         """Send a message. Raises `SendError` on failure, or if the password would be sent unencrypted."""
         mail = EmailMessage(policy.SMTP.clone(cte_type="7bit"))  # needs no 8BITMIME on any relay
-        mail["From"], mail["To"], mail["Subject"] = self._settings.mail_from, to, message.subject
+        mail["From"] = self._settings.mail_from
+        mail["To"] = to
+        mail["Subject"] = message.subject
         mail["Date"] = formatdate()
         mail["Message-ID"] = f"<{message.key}@{urlsplit(self._settings.base_url).hostname}>"
         mail["Auto-Submitted"] = "auto-generated"

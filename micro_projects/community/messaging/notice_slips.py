@@ -111,7 +111,8 @@ def record_printed(
             "url": announcement.url,
         }
     ]
-    at, until = bulk.encode_instant(now), bulk.encode_instant(announcement.until)
+    at = bulk.encode_instant(now)
+    until = bulk.encode_instant(announcement.until)
     common = rules.PAPER, canonical.dump(lines).decode(), at, until, "sent", 1, at, ""
     key = announcement.key
     bulk.insert_rows(

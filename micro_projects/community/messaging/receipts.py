@@ -45,7 +45,8 @@ def _claim_due(now: datetime) -> dict[int, tuple[str, str, datetime]]:
     """Schedule the next check of due messages; return their phone number, receipt ID and sending time by id."""
     query = select(Dispatch).where(Dispatch.receipt_due_at <= now).order_by(Dispatch.receipt_due_at)
     messages = db.session.scalars(query.limit(BATCH)).all()
-    phones, due = queries.addresses(messages), {}
+    phones = queries.addresses(messages)
+    due = {}
     for message in messages:
         sent_at = message.sent_at or now
         message.receipt_due_at = rules.schedule_receipt_check(sent_at, now)
@@ -63,7 +64,8 @@ def _record_receipt(message: Dispatch, receipt: Receipt | None, now: datetime) -
         message.delivered_at = now
         health.record_delivery("sms")
         return
-    message.state, message.error = "given_up", f"Undelivered {receipt.code}"[:200]
+    message.state = "given_up"
+    message.error = f"Undelivered {receipt.code}"[:200]
     # Late reports come in runs, from phones that stayed switched off, and say nothing about the channel.
     if message.sent_at and now - message.sent_at < timedelta(hours=1):
         health.record_results("sms", [SendError(message.error, for_good=True)], now)

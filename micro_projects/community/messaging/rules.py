@@ -14,10 +14,12 @@ CHANNELS = {
     "mail": N_("电子邮件"),
     "wecom": N_("企业微信"),
 }
-ROBOT, GROUP = "robot", N_("企业微信群")
-"""The channel for a community's WeCom group, which receives announcements."""
-PAPER, SLIP = "paper", N_("通知条")
-"""The channel for printed slips, for residents whom no other channel reaches."""
+# The channel for a community's WeCom group, which receives announcements.
+ROBOT = "robot"
+GROUP = N_("企业微信群")
+# The channel for printed slips, for residents whom no other channel reaches.
+PAPER = "paper"
+SLIP = N_("通知条")
 STATES = {
     "waiting": N_("待发送"),
     "sent": N_("已发送"),
@@ -31,10 +33,12 @@ STUCK_AFTER = 4
 """Failed attempts (36 minutes) after which paper is offered, although the message is still being retried."""
 RECEIPT_CHECKS = tuple(timedelta(minutes=minutes) for minutes in (1, 10, 60, 360, 1440, 4320))
 """When to ask for a delivery receipt, counted from sending."""
-ASKED, WAITED = "asked-", timedelta(hours=1)
-"""Key prefix of messages that the recipient is waiting for, and how long they bypass quiet hours."""
-TEST, SIGN_IN = f"{ASKED}test-", f"{ASKED}sign-in-"
-"""Key prefixes of test messages and of sign-in codes."""
+# Key prefix of messages that the recipient is waiting for, and how long they bypass quiet hours.
+ASKED = "asked-"
+WAITED = timedelta(hours=1)
+# Key prefixes of test messages and of sign-in codes.
+TEST = f"{ASKED}test-"
+SIGN_IN = f"{ASKED}sign-in-"
 TEST_TEXT = N_("这是民生微实事的测试消息，不用回复。")
 SIGN_IN_TEXT = N_("您的民生微实事验证码是%(code)s，10分钟内有效，请勿告诉他人。")
 AHEAD = timedelta(days=7)

@@ -108,8 +108,10 @@ def _claim_messages(due: Sequence[Dispatch], at: datetime, base_url: str) -> lis
 
     Stale ones are expired, and those in quiet hours deferred.
     """
-    addresses, codes = queries.addresses(due), queries.codes(due)
-    claimed, lines = [], _load_current_lines(due, at)
+    addresses = queries.addresses(due)
+    codes = queries.codes(due)
+    claimed = []
+    lines = _load_current_lines(due, at)
     _add_headings([line for dispatch in due if dispatch.channel != "sms" for line in lines[dispatch.id]])
     for dispatch in due:
         code, code_address = codes.get(dispatch.id, NO_CODE)
@@ -166,7 +168,8 @@ def _skip_repeats(
     person_ids = {rows[id_].person_id or 0 for id_, identity in identities.items() if identity}
     if not person_ids:
         return claimed
-    sent, remaining = _index_sent_sms(duplicates.list_unread_today(person_ids, at), at, settings), []
+    sent = _index_sent_sms(duplicates.list_unread_today(person_ids, at), at, settings)
+    remaining = []
     for dispatch in claimed:
         earlier = sent.get(identities.get(dispatch.id) or ())
         if earlier and duplicates.is_covered_by(earlier, dispatch.message.template, at):
@@ -180,7 +183,9 @@ def _index_sent_sms(
     sent: Sequence[Dispatch], at: datetime, settings: Settings
 ) -> dict[tuple[str, ...], Dispatch]:
     """Return sent messages by `_identify_sms`, except those that are no longer wholly current."""
-    phones, lines, index = queries.addresses(sent), _load_current_lines(sent, at), {}
+    phones = queries.addresses(sent)
+    lines = _load_current_lines(sent, at)
+    index = {}
     for dispatch in sent:
         if len(lines[dispatch.id]) == len(json.loads(dispatch.said)):
             template, variables = template_rules.choose_template(lines[dispatch.id], "", dispatch.at, ZONE)
@@ -276,9 +281,11 @@ def _record_batch(claimed: Sequence[_ClaimedMessage], results: Sequence[_Result]
 def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
     """Mark a message as sent, to be retried or abandoned."""
     if not isinstance(result, SendError):
-        dispatch.sent_at, dispatch.error = at, ""
+        dispatch.sent_at = at
+        dispatch.error = ""
         if result:
-            dispatch.receipt_id, dispatch.receipt_due_at = result, rules.schedule_receipt_check(at, at)
+            dispatch.receipt_id = result
+            dispatch.receipt_due_at = rules.schedule_receipt_check(at, at)
         _finish_dispatch(dispatch, "sent")
         return
     dispatch.error = str(result)
@@ -296,7 +303,9 @@ def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
 
 def _finish_dispatch(dispatch: Dispatch, state: str) -> None:
     """Put a message into a final state and discard its encrypted code."""
-    dispatch.state, dispatch.next_at, dispatch.sealed = state, None, None
+    dispatch.state = state
+    dispatch.next_at = None
+    dispatch.sealed = None
 
 
 def _record_code_delivery(messages: Collection[Dispatch], at: datetime) -> None:
@@ -319,7 +328,8 @@ def compose_message(one: Dispatch, lines: Sequence[Line], base_url: str, code: s
         lines[0]["facts"]["code"] = code
     if code and lines[0]["url"]:
         grouped = base32.grouped(code, GROUP)
-        lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
+        lines[0]["facts"]["code"] = grouped
+        lines[0]["url"] = f"{lines[0]['url']}#{grouped}"
     texts = [
         (format_message(site_identity.rename(line["msgid"]), line["facts"], "zh"), str(line["url"]))
         for line in lines
@@ -341,7 +351,8 @@ def compose_message(one: Dispatch, lines: Sequence[Line], base_url: str, code: s
 def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at: datetime) -> Message:
     """Add what the providers of approved templates need."""
     template, variables = template_rules.choose_template(lines, code, queued_at, ZONE)
-    summary, written_at = short_texts.summarise_lines(lines, queued_at, ZONE), queued_at.astimezone(ZONE)
+    summary = short_texts.summarise_lines(lines, queued_at, ZONE)
+    written_at = queued_at.astimezone(ZONE)
     time = f"{summary.at or written_at:%Y-%m-%d %H:%M}"
     return replace(
         message,

@@ -48,7 +48,8 @@ def send_through_gateway(settings: Settings, timeout: float, to: str, message: M
 
 def _classify_error(code: str) -> SendError:
     """Translate either cloud's error code. Most concern the account: keys, balance, signature or templates."""
-    for_good, throttled = bool(_BAD_RECIPIENT.search(code)), bool(_THROTTLED.search(code))
+    for_good = bool(_BAD_RECIPIENT.search(code))
+    throttled = bool(_THROTTLED.search(code))
     hold = not (for_good or throttled or _OUTAGE.search(code))
     return SendError(code, for_good=for_good, throttled=throttled, hold=hold)
 
@@ -95,7 +96,8 @@ class CloudSms(ABC):
 class Aliyun(CloudSms):
     """Aliyun's Short Message Service, API version 2017-05-25."""
 
-    _FAILED, _DELIVERED = 2, 3
+    _FAILED = 2
+    _DELIVERED = 3
 
     def __init__(self, settings: Settings, timeout: float) -> None:
         from alibabacloud_dysmsapi20170525 import client, models
@@ -111,7 +113,8 @@ class Aliyun(CloudSms):
             connect_timeout=int(timeout * 1000),
             read_timeout=int(timeout * 1000),
         )
-        self._client, self._models = client.Client(config), models
+        self._client = client.Client(config)
+        self._models = models
 
     def _send(self, to: str, template_id: str, variables: Mapping[str, str]) -> str:
         request = self._models.SendSmsRequest(

@@ -40,14 +40,17 @@ def choose_template(
     lines: Sequence[Mapping[str, Any]], code: str, queued_at: datetime, zone: tzinfo
 ) -> tuple[str, dict[str, str]]:
     """Return the template for a message and its variables, in order. The most important line decides."""
-    facts, url = lines[0]["facts"], lines[0]["url"]
+    facts = lines[0]["facts"]
+    url = lines[0]["url"]
     if code and not url:
         return "code", {"code": code}
     if code:  # no template can carry twelve characters or a link, so the person asks for six digits
-        name, at = "activation", _find_next_time(facts, "instant", queued_at, zone)
+        name = "activation"
+        at = _find_next_time(facts, "instant", queued_at, zone)
     elif all("msgid" in line for line in lines):
         summary = short_texts.summarise_lines(lines, queued_at, zone)
-        name, at = summary.short.sms, summary.at
+        name = summary.short.sms
+        at = summary.at
     else:
         name = "alert" if any(line["facts"].get("alert") for line in lines) else _infer_template(facts, url)
         at = _find_next_time(facts, "moment" if name == "meeting" else "instant", queued_at, zone)

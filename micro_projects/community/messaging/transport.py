@@ -33,7 +33,10 @@ class SendError(Exception):
         nothing about the channel, however often it happens.
         """
         super().__init__(why[:200])
-        self.for_good, self.hold, self.throttled, self.personal = for_good, hold, throttled, personal
+        self.for_good = for_good
+        self.hold = hold
+        self.throttled = throttled
+        self.personal = personal
 
     def reword(self, why: str) -> SendError:
         """Return the same kind of failure with another text."""

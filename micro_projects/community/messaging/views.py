@@ -39,7 +39,8 @@ MOST = 100
 @allow("delivery.choose")
 def choose() -> Any:
     """Show and save the user's notification preferences."""
-    preferences, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
+    preferences = queries.choice(get_actor().id)
+    phone = queries.address(get_actor().id, "sms")
     available = [channel for channel in rules.CHANNELS if channel in queries.channels()]
     form = PreferencesForm(
         channel=preferences.channel if preferences.channel in available else "",
@@ -102,7 +103,8 @@ def log() -> Any:
 @allow("delivery.send_test")
 def send_test() -> Any:
     """Queue a test message. It takes the same path as any other, so it tests the sender too."""
-    channel, code = request.form.get("channel", ""), request.form.get("group")
+    channel = request.form.get("channel", "")
+    code = request.form.get("group")
     group = place_queries.community(code) if code else None
     return handle_form(
         None,
@@ -128,8 +130,10 @@ def resend() -> Any:
 
 def _render_log(refused: Refused | None) -> str:
     """Render the delivery report, with the error if an action was refused."""
-    actor, settings = get_actor(), current_app.extensions["settings"]
-    since, paths = now() - LOOK_BACK, queries.get_administered_paths(actor)
+    actor = get_actor()
+    settings = current_app.extensions["settings"]
+    since = now() - LOOK_BACK
+    paths = queries.get_administered_paths(actor)
     groups = (
         [community for community in place_queries.communities() if community.code in settings.robots]
         if settings.robots

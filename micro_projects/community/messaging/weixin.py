@@ -18,8 +18,9 @@ _RECIPIENT_THROTTLED = (40258, 43117)
 """One person gets the same text, or any messages, too often."""
 _THROTTLED = (45009, 45011, 45033, 45047, *_RECIPIENT_THROTTLED)
 _BUSY = -1
-_RENEW_EARLY, _PAUSE_AFTER_FAILURE = 120, 30
-"""Seconds."""
+# Seconds.
+_RENEW_EARLY = 120
+_PAUSE_AFTER_FAILURE = 30
 _KINDS = {
     "news": "新消息",  # zh only
     "proposing": "征集提案",  # zh only
@@ -81,7 +82,8 @@ class _TokenClient(ABC):
     """Shares one access token between threads, since both providers block clients that fetch it often."""
 
     def __init__(self, settings: Settings, timeout: float) -> None:
-        self._settings, self._timeout = settings, timeout
+        self._settings = settings
+        self._timeout = timeout
         self._lock = threading.Lock()
         self._token: str | SendError = ""
         self._expires = 0.0
@@ -96,7 +98,8 @@ class _TokenClient(ABC):
             if self._token == rejected or time.monotonic() >= self._expires:
                 try:
                     body = _require_success(self._fetch_token())
-                    self._token, life = body["access_token"], body.get("expires_in", 7200) - _RENEW_EARLY
+                    self._token = body["access_token"]
+                    life = body.get("expires_in", 7200) - _RENEW_EARLY
                 except SendError as error:  # never the recipient's fault
                     self._token = SendError(str(error), hold=error.hold or error.for_good)
                     life = _PAUSE_AFTER_FAILURE

@@ -15,7 +15,8 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
-_PAGE, _ADMIN = Link("people.review_appointments"), frozenset({"admin"})
+_PAGE = Link("people.review_appointments")
+_ADMIN = frozenset({"admin"})
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
@@ -29,7 +30,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
 
 def _build_step(scope: Scope, row: PendingAppointment, unproven: Mapping[int, datetime]) -> NextStep:
     """Ask the staff who can confirm it, or else the council's members."""
-    place, appointment = row.place, row.appointment
+    place = row.place
+    appointment = row.appointment
     able = [
         scope.actors[key]
         for key in scope.find_people(CONFIRMERS, place.id)

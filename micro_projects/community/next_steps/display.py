@@ -60,7 +60,8 @@ def describe_steps(steps: Iterable[NextStep], reader: Actor | None, now: datetim
 
 def describe_step(step: NextStep, reader: Actor | None, now: datetime) -> StepLine:
     """Translate a step, and link to its form if it is the reader's turn."""
-    ready, stuck = step.is_ready(now), step.is_stuck(now)
+    ready = step.is_ready(now)
+    stuck = step.is_stuck(now)
     remedy = step.remedy if stuck else None
     return StepLine(
         step=step,

@@ -13,7 +13,8 @@ from micro_projects.extensions import db
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
     """Select the ids of everyone who shares a household with one of `people`."""
-    own_entry, member_entry = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
+    own_entry = get_alias(RollEntry, "mine")
+    member_entry = get_alias(RollEntry, "theirs")
     return (
         select(member_entry.person_id)
         .join(

@@ -133,11 +133,13 @@ def keep_number(person_id: int, national_id: str) -> None:
 
     The number can give access to their account, so the caller must check permissions and write the audit entry.
     """
-    vault, kind = queries.vault(), "national_id"
+    vault = queries.vault()
+    kind = "national_id"
     existing = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
     if not national_id or db.session.scalar(existing) or (key := queries.key_of(person_id)) is None:
         return
-    part, index = vault.seal(key, kind, part_of(national_id)), vault.index(kind, national_id)
+    part = vault.seal(key, kind, part_of(national_id))
+    index = vault.index(kind, national_id)
     db.session.add(PersonSecret(person_id=person_id, kind=kind, ciphertext=part, blind_index=index))
     if (entry := queries.entry_of(person_id)) is not None:
         entry.has_clues = None

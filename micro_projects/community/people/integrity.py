@@ -68,7 +68,8 @@ def check_transition_roles() -> Iterator[Finding]:
 
     Four queries.
     """
-    steps, terms = list(_load_audited_steps()), _load_terms()
+    steps = list(_load_audited_steps())
+    terms = _load_terms()
     causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
     corrections = select(AuditEntry.person_id, AuditEntry.at).where(
         AuditEntry.act.in_(("correction.confirm", "session.decide_dispute"))

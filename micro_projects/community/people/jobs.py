@@ -87,7 +87,8 @@ def list_due_erasures(now: datetime) -> Iterator[Due]:
 def forget(due: Due, now: datetime) -> None:
     """Erase the personal data of the person named by `due`, after rechecking that its retention period is over."""
     cutoff = now - data_retention_rules.KEPT
-    day, is_person = cutoff.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
+    day = cutoff.astimezone(ZONE).date()
+    is_person = PersonKey.person_id == int(due.key)
     require_due(
         db.session.scalar(data_retention_queries.select_forgotten(cutoff, day).where(is_person))
         or db.session.scalar(data_retention_queries.select_forgotten_staff(day).where(is_person))

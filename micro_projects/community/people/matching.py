@@ -24,7 +24,8 @@ def may_be_one_name(typed: str, known: str) -> bool:
 
     Names of equal length must also share their pinyin initials, since siblings often differ in one character.
     """
-    name_a, name_b = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
+    name_a = bare(typed).replace("某", "")  # zh only
+    name_b = bare(known).replace("某", "")  # zh only
     matching_count = sum(block.size for block in SequenceMatcher(None, name_a, name_b).get_matching_blocks())
     rare_count = 0
     if not (name_a + name_b).isascii():  # GB 2312 encodes only the common simplified characters
@@ -43,7 +44,8 @@ def may_be_one_name(typed: str, known: str) -> bool:
 
 def _have_same_initials(name_a: str, name_b: str) -> bool:
     """Return whether two names share their pinyin initials; true if either has none."""
-    initials_a, initials_b = initials(name_a), initials(name_b)
+    initials_a = initials(name_a)
+    initials_b = initials(name_b)
     return not (initials_a and initials_b) or bool(initials_a & initials_b)
 
 

@@ -113,7 +113,8 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     """
     require(kept.id != double.id, rules.SAME_PERSON)
     require(_can_be_merged_away(double.id, now), rules.DOUBLE_HAS_ACTED)
-    kept_entries, duplicate_entries = _load_frozen_entries(kept.id), _load_frozen_entries(double.id)
+    kept_entries = _load_frozen_entries(kept.id)
+    duplicate_entries = _load_frozen_entries(double.id)
     double_vote_rounds = [
         code
         for code in duplicate_entries
@@ -137,7 +138,8 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     _transfer_personal_data(kept.id, double.id)
     account = db.session.get(Account, double.id)
     if account is not None and account.closed_at is None:
-        account.closed_at, account.epoch = now, account.epoch + 1
+        account.closed_at = now
+        account.epoch = account.epoch + 1
     revocation.end_codes([double.id], now)
     audit_trail.write_audit_entry(by, "people.join", None, now, person=kept.id, double=double.id)
     return double_vote_rounds
@@ -178,13 +180,16 @@ def _reassign_frozen_entries(kept_id: int, duplicate_id: int, entry_ids: set[int
     for entry_id in entry_ids:
         entry = db.session.get_one(RollEntry, entry_id)
         if entry.removed_at is None and queries.entry_of(kept_id) is not None:
-            entry.removed_at, entry.removed_reason = now, REASON
-        entry.person_id, entry.has_clues = kept_id, None
+            entry.removed_at = now
+            entry.removed_reason = REASON
+        entry.person_id = kept_id
+        entry.has_clues = None
         blind_index.forget([entry.id])
         # Leave the duplicate a removed entry, which starts the retention period for their name.
         if queries.entry_of(duplicate_id) is None:
             placeholder = actions.enrol(entry.place_id, None, duplicate_id, "", now)
-            placeholder.removed_at, placeholder.removed_reason = now, REASON
+            placeholder.removed_at = now
+            placeholder.removed_reason = REASON
 
 
 def _transfer_roll_entry(kept_id: int, duplicate_id: int, now: datetime) -> None:
@@ -194,7 +199,8 @@ def _transfer_roll_entry(kept_id: int, duplicate_id: int, now: datetime) -> None
     entry = queries.entry_of(duplicate_id)
     if entry is None:
         return
-    entry.removed_at, entry.removed_reason = now, REASON
+    entry.removed_at = now
+    entry.removed_reason = REASON
     blind_index.forget([entry.id])
     db.session.flush()
     if queries.entry_of(kept_id) is None:
@@ -214,7 +220,8 @@ def _transfer_personal_data(kept_id: int, duplicate_id: int) -> None:
     `duplicate_id` has, and delete them from `duplicate_id`.
     """
     vault = queries.vault()
-    key, duplicate_key = require_found(queries.key_of(kept_id), rules.NO_PERSON), queries.key_of(duplicate_id)
+    key = require_found(queries.key_of(kept_id), rules.NO_PERSON)
+    duplicate_key = queries.key_of(duplicate_id)
     existing_kinds = set(
         db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == kept_id))
     )

@@ -59,7 +59,8 @@ def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
     """Return the content and pending token of the uploaded file, else the pasted rows, else the earlier upload in
     the form's token.
     """
-    token, pasted = request.form.get("token", ""), request.form.get("pasted", "")
+    token = request.form.get("token", "")
+    pasted = request.form.get("pasted", "")
     if token and not field.data and not pasted:
         return load_pending_file(token, purpose).encode("latin-1"), token
     data: bytes = field.data.stream.read(tables.LARGEST + 1) if field.data else pasted.encode()

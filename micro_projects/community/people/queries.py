@@ -369,7 +369,8 @@ def my_entry(person_id: int) -> MyEntry | None:
 @built_once
 def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
     """Select the community name and code, grid name, household and enrolment time of a person's current roll entry."""
-    community, grid = get_alias(Place, "community"), get_alias(Place, "grid")
+    community = get_alias(Place, "community")
+    grid = get_alias(Place, "grid")
     return (
         select(community.name, community.code, grid.name, RollEntry.household, RollEntry.added_at)
         .join(community, community.id == RollEntry.place_id)

@@ -101,7 +101,8 @@ def _find_resettable_tokens(place: Place, terms: list[term_queries.RoleTerm]) ->
 @allow("people.give_role")
 def give_role(place: str) -> Any:
     """Process the form for granting a role."""
-    area, form = _get_permitted_place(place), GiveRole(prefix="giving")
+    area = _get_permitted_place(place)
+    form = GiveRole(prefix="giving")
     return handle_form(
         form,
         lambda at: appointment_actions.appoint_holder(
@@ -155,7 +156,8 @@ def _require_matching_name(person_id: int, name: str) -> int:
 @allow("people.end_role")
 def end_role(place: str) -> Any:
     """Process the form for ending a role."""
-    area, form = _get_permitted_place(place), EndRole(prefix="ending")
+    area = _get_permitted_place(place)
+    form = EndRole(prefix="ending")
     form.holding.choices = _build_term_choices(term_queries.terms_in(area.id, now()))
     return handle_form(
         form,
@@ -171,7 +173,8 @@ def end_role(place: str) -> Any:
 @allow("people.close_account_for")
 def close_account(place: str) -> Any:
     """Close the account of someone who died or left, after a page that confirms whose it is."""
-    area, form = _get_permitted_place(place), CloseAccount(prefix="closing")
+    area = _get_permitted_place(place)
+    form = CloseAccount(prefix="closing")
 
     def render_page(refused: Refused | None) -> str:
         """Render the roles page with the close-account form and its errors."""
@@ -222,7 +225,8 @@ def add_account(place: str) -> Any:
 
     For scripted clients; the interface issues activation slips instead.
     """
-    area, form = _get_permitted_place(place), AddAccount(prefix="adding")
+    area = _get_permitted_place(place)
+    form = AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
@@ -236,7 +240,8 @@ def add_account(place: str) -> Any:
 @allow("people.reset_password")
 def reset_password(place: str) -> Any:
     """Set an account's password by login. For scripted clients; the interface issues activation slips instead."""
-    area, form = _get_permitted_place(place), ResetAccount(prefix="resetting")
+    area = _get_permitted_place(place)
+    form = ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:

@@ -97,15 +97,19 @@ def read(
     `taken` holds existing logins, and `grids` maps grid ids to community ids.
     """
     role_by_label = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
-    roles, areas = [name for key, name in ROLES.items() if key not in BY_SEATS], list(places)
+    roles = [name for key, name in ROLES.items() if key not in BY_SEATS]
+    areas = list(places)
     valid_lines: list[RoleLine] = []
     faults: list[Fault] = []
     first_seen: dict[tuple[str, str], tuple[str, int]] = {}
     for row in rows:
         cells = row.cells
-        name, login = strip_formula_prefix(cells.get("name", "")), cells.get("login", "").lower()
-        role, place = cells.get("role", ""), cells.get("place", "")
-        from_on, until_on = _parse_date(cells.get("from")), _parse_date(cells.get("until"))
+        name = strip_formula_prefix(cells.get("name", ""))
+        login = cells.get("login", "").lower()
+        role = cells.get("role", "")
+        place = cells.get("place", "")
+        from_on = _parse_date(cells.get("from"))
+        until_on = _parse_date(cells.get("until"))
         national_id = cells.get("national_id", "")
         checks: tuple[tuple[bool, str, dict[str, object]], ...] = (
             (not 0 < len(name) <= 40, _NAME, {}),

@@ -60,7 +60,8 @@ def sign_in_post() -> Any:
 
 def _authenticate(form: SignIn) -> Account:
     """Return the account for the login or phone number and the password. Raises `Refused` if wrong or rate-limited."""
-    login, by_login = form.login.data, queries.account(form.login.data)
+    login = form.login.data
+    by_login = queries.account(form.login.data)
     accounts = [by_login] if by_login else []
     if phone := telephone(compact(login)):
         accounts += [candidate for candidate in list_accounts_by_phone(phone) if candidate is not by_login]

@@ -30,7 +30,9 @@ CALENDAR = Table(
     ),
     most=10_000,
 )
-COLUMNS, NEEDED, SAMPLE = CALENDAR.headings, CALENDAR.needed, CALENDAR.sample
+COLUMNS = CALENDAR.headings
+NEEDED = CALENDAR.needed
+SAMPLE = CALENDAR.sample
 ANNOUNCED = 11
 """An official announcement lists at least this many days of a year; fewer count as a supplement."""
 
@@ -75,7 +77,8 @@ def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
     line_by_date: dict[date, int] = {}
     years: dict[int, tuple[str, bool, int]] = {}
     for row in rows:
-        on, provisional = row.cells["date"], bool(row.cells.get("provisional"))
+        on = row.cells["date"]
+        provisional = bool(row.cells.get("provisional"))
         source = row.cells.get("source") or years.get(on.year, ("",))[0]
         if not source:
             faults.append(Fault(row.line, _SOURCE, key="source"))
@@ -94,7 +97,8 @@ def to_csv(days: Sequence[Day]) -> str:
     text = StringIO()
     writer = csv.writer(text)
     for day in days:
-        working, provisional = "上班" if day.working else "放假", "是" if day.provisional else "否"  # zh only
+        working = "上班" if day.working else "放假"  # zh only
+        provisional = "是" if day.provisional else "否"  # zh only
         writer.writerow(
             [day.on.isoformat(), working, escape_formula(day.name), escape_formula(day.source), provisional]
         )
@@ -108,7 +112,8 @@ def merge_days(
 
     With `whole_years`, they replace their years entirely, except those in `partly`.
     """
-    imported, years = {day.on: day for day in days}, _collect_years(days)
+    imported = {day.on: day for day in days}
+    years = _collect_years(days)
     replaced_years = years.difference(partly) if whole_years else set()
     others = [day for on, day in standing.days.items() if on.year in years and on not in imported]
     retained = [day for day in others if day.on.year not in replaced_years]
@@ -144,7 +149,8 @@ def _apply_year_sources(
     source_by_year: dict[int, tuple[str, bool]] = {}
     for year in _collect_years(imported):
         lines = [day for day in imported if day.on.year == year]
-        source, provisional = lines[0].source, lines[0].provisional
+        source = lines[0].source
+        provisional = lines[0].provisional
         if len(lines) < ANNOUNCED:
             previous_source, provisional = current.years.get(year, (source, True))
             source = previous_source if source in previous_source else f"{previous_source}；{source}"

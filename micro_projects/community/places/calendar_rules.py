@@ -119,7 +119,8 @@ def working_days_between(start: datetime, end: datetime, calendar: Calendar) -> 
 
     The count reaches `n` exactly at ``add_working_days(start, n)``.
     """
-    day, end_day = _local_day(start, calendar) + DAY, _local_day(end, calendar)
+    day = _local_day(start, calendar) + DAY
+    end_day = _local_day(end, calendar)
     count = 0
     while day < end_day:
         count += calendar.is_working_day(day)

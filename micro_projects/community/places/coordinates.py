@@ -11,8 +11,9 @@ SYSTEMS = {
     "gcj02": N_("GCJ-02（高德地图、腾讯地图）"),
     "bd09": N_("BD-09（百度地图）"),
 }
-_RADIUS, _ECCENTRICITY_SQUARED = 6_378_245, 0.006693421622965943
-"""The Krasovsky 1940 ellipsoid, on which GCJ-02 is defined."""
+# The Krasovsky 1940 ellipsoid, on which GCJ-02 is defined.
+_RADIUS = 6_378_245
+_ECCENTRICITY_SQUARED = 0.006693421622965943
 
 
 def convert_to_wgs84(lon: float, lat: float, system: str) -> tuple[float, float]:
@@ -22,10 +23,12 @@ def convert_to_wgs84(lon: float, lat: float, system: str) -> tuple[float, float]
     if system == "bd09":
         lon, lat = _convert_baidu(lon, lat)
     # The shift has no closed inverse, but varies so slowly that three rounds reach a centimetre.
-    x, y = lon, lat
+    x = lon
+    y = lat
     for _ in range(3):
         east, north = _compute_shift(x, y)
-        x, y = lon - east, lat - north
+        x = lon - east
+        y = lat - north
     return x, y
 
 
@@ -41,7 +44,8 @@ def _is_shifted(lon: float, lat: float) -> bool:
 
 def _compute_shift(lon: float, lat: float) -> tuple[float, float]:
     """Return how far GCJ-02 moves a WGS-84 position east and north."""
-    x, y = lon - 105, lat - 35
+    x = lon - 105
+    y = lat - 35
 
     def add_waves(at: float, *waves: tuple[float, float]) -> float:
         """Sum sine waves given as (amplitude, half period)."""
@@ -59,7 +63,8 @@ def _compute_shift(lon: float, lat: float) -> tuple[float, float]:
 
 def _convert_baidu(lon: float, lat: float) -> tuple[float, float]:
     """Return the GCJ-02 position of a BD-09 point."""
-    x, y = lon - 0.0065, lat - 0.006
+    x = lon - 0.0065
+    y = lat - 0.006
     distance = hypot(x, y) - 0.00002 * sin(radians(3000 * y))
     angle = atan2(y, x) - 0.000003 * cos(radians(3000 * x))
     return distance * cos(angle), distance * sin(angle)

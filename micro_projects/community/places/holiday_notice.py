@@ -79,7 +79,8 @@ def read(text: str, year: int) -> list[Day]:
     festival_count = sum(feast in holiday_names for feast in _FEASTS)
     require(festival_count >= FEWEST, NO_HOLIDAYS, found=festival_count, wanted=FEWEST)
     source = f"国务院办公厅关于{year}年部分节假日安排的通知"  # zh only
-    first, count = date(year, 1, 1), (date(year + 1, 1, 1) - date(year, 1, 1)).days
+    first = date(year, 1, 1)
+    count = (date(year + 1, 1, 1) - date(year, 1, 1)).days
     all_days = (first + timedelta(days=offset) for offset in range(count))
     december = sorted(day for day in special if (day.year, day.month) == (year - 1, 12))
     return [

@@ -51,11 +51,13 @@ class Projection:
 def projection(extent: Extent) -> Projection:
     """Return the projection that fits `extent` into the drawing box."""
     narrow = math.cos(math.radians((extent.south + extent.north) / 2_000_000))
-    across, up = max((extent.east - extent.west) * narrow, 1.0), max(extent.north - extent.south, 1)
+    across = max((extent.east - extent.west) * narrow, 1.0)
+    up = max(extent.north - extent.south, 1)
     scale = (SIDE - 2 * EDGE) / max(across, up)
     width = max(round(across * scale) + 2 * EDGE, NARROWEST)
     height = max(round(up * scale) + 2 * EDGE, NARROWEST)
-    left, top = (width - across * scale) / 2, (height - up * scale) / 2
+    left = (width - across * scale) / 2
+    top = (height - up * scale) / 2
     return Projection(extent, width, height, narrow * scale, scale, left, top)
 
 
@@ -95,7 +97,8 @@ class Drawing:
 
 def draw(map_: Map) -> Drawing:
     """Project a map into a drawing, simplifying it to at most `POINTS` points."""
-    projector, step = projection(map_.extent), 1
+    projector = projection(map_.extent)
+    step = 1
     while True:
         rings = {
             grid.code: [
@@ -215,7 +218,8 @@ def _list_candidate_positions(dot: Dot, projector: Projection) -> list[Dot]:
 
 def _overlaps_marker(dot: Dot, occupied: dict[tuple[int, int], Dot]) -> bool:
     """Return whether a marker would overlap one already placed."""
-    column, row = dot.x // APART, dot.y // APART
+    column = dot.x // APART
+    row = dot.y // APART
     near = (occupied.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))
     return any(
         neighbour is not None and max(abs(neighbour.x - dot.x), abs(neighbour.y - dot.y)) < APART

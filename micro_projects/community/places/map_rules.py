@@ -257,7 +257,8 @@ class _MapBuilder:
 
     def __init__(self, codes: Set[str], system: str) -> None:
         """Start collecting a GeoJSON community map's features; `codes` are the grid codes it may refer to."""
-        self.codes, self.system = codes, system
+        self.codes = codes
+        self.system = system
         self.left = COORDINATES
         self.grids: dict[str, Grid] = {}
         self.lines: list[Road] = []
@@ -267,9 +268,11 @@ class _MapBuilder:
         """Validate feature number `n` and add it as a grid, line or landmark."""
         is_feature = isinstance(feature, dict) and feature.get("type") == "Feature"
         require(is_feature, NOT_FEATURE, n=n)
-        shape, properties = feature.get("geometry"), feature.get("properties")
+        shape = feature.get("geometry")
+        properties = feature.get("properties")
         require(isinstance(shape, dict) and isinstance(properties, dict), NOT_FEATURE, n=n)
-        kind, coordinates = shape.get("type"), shape.get("coordinates")
+        kind = shape.get("type")
+        coordinates = shape.get("coordinates")
         if kind in ("Polygon", "MultiPolygon"):
             self._grid(
                 n,
@@ -360,7 +363,8 @@ def _parse_position(feature_number: int, pair: Any, system: str) -> Position:
 
 def _compute_extent(points: list[Position]) -> Extent:
     """Return the bounding box of the points."""
-    lons, lats = [point[0] for point in points], [point[1] for point in points]
+    lons = [point[0] for point in points]
+    lats = [point[1] for point in points]
     return Extent(min(lons), min(lats), max(lons), max(lats))
 
 
@@ -402,7 +406,8 @@ def _distance_to_border(polygon: Polygon, x: int, y: int) -> float:
 
 def _distance_to_segment(a: tuple[float, float], b: tuple[float, float]) -> float:
     """Return the distance from the origin to the segment from `a` to `b`."""
-    dx, dy = b[0] - a[0], b[1] - a[1]
+    dx = b[0] - a[0]
+    dy = b[1] - a[1]
     length = dx * dx + dy * dy
     along = min(1.0, max(0.0, -(a[0] * dx + a[1] * dy) / length)) if length else 0.0
     return hypot(a[0] + along * dx, a[1] + along * dy)

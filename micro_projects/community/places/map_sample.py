@@ -10,7 +10,9 @@ def build_geojson(codes: Iterable[str]) -> str:
     """Return GeoJSON with a placeholder square for each grid code."""
     squares = []
     for index, code in enumerate(codes):
-        west, south, side = 114.0 + 0.002 * index, 22.5, 0.002
+        west = 114.0 + 0.002 * index
+        south = 22.5
+        side = 0.002
         corners = [(0, 0), (side, 0), (side, side), (0, side), (0, 0)]
         ring = [[round(west + x, 6), round(south + y, 6)] for x, y in corners]
         shape = {"type": "Polygon", "coordinates": [ring]}

@@ -67,7 +67,8 @@ def _parse_numeral(numeral: str) -> int:
 def _list_alternative_names(level: str, name: str) -> set[str]:
     """Return an area's alternative names, with and without its level and office suffixes."""
     plain = _strip_office_suffix(name) or name
-    short, office = strip_level_suffix(level, plain), re.sub("(?<=街道)办$", "", plain)  # zh only
+    short = strip_level_suffix(level, plain)
+    office = re.sub("(?<=街道)办$", "", plain)  # zh only
     return {
         short,
         plain,

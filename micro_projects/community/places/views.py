@@ -79,7 +79,8 @@ def sample_map(place: str) -> Response:
 @allow("places.import_map")
 def look_at_map(place: str) -> Any:
     """Validate an uploaded map and preview it beside the current one, without saving."""
-    community, form = _get_permitted_community(place), ImportMap()
+    community = _get_permitted_community(place)
+    form = ImportMap()
     if not form.validate():
         return _render_upload_page(community, form), 422
     data = form.file.data.stream.read(map_rules.LARGEST + 1)
@@ -121,10 +122,12 @@ def _parse_submitted_map(
 @allow("places.import_map")
 def import_map_post(place: str) -> Any:
     """Validate an uploaded or previewed map and save it as the new version."""
-    community, form = _get_permitted_community(place), ImportMap()
+    community = _get_permitted_community(place)
+    form = ImportMap()
     geojson = request.form.get("written", "")
     # Clients that skip the preview are not asked: GeoJSON is in WGS-84 unless they say otherwise.
-    question, asks_system = ChooseSystem(), "ask_system" in request.form or "system" in request.form
+    question = ChooseSystem()
+    asks_system = "ask_system" in request.form or "system" in request.form
     if asks_system and (geojson or form.validate()) and not question.validate():
         return _render_preview(community, _parse_submitted_map(community, form, geojson), question), 422
 

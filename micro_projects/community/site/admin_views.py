@@ -24,7 +24,8 @@ from micro_projects.web.site_identity import Identity
 @allow("site.edit_identity")
 def edit_identity() -> Any:
     """Show and save the programme's name, operator, contact, logo and filing numbers."""
-    root, identity = _require_root("site.edit_identity"), queries.read_identity()
+    root = _require_root("site.edit_identity")
+    identity = queries.read_identity()
     form = IdentityForm(obj=identity)
     record_version(_describe_details(identity))
 
@@ -52,7 +53,8 @@ def edit_identity() -> Any:
 @allow("site.edit_page")
 def edit_page(name: str) -> Any:
     """Show and save the operator's text for a page."""
-    root, texts = _require_root("site.edit_page"), _read_texts(name)
+    root = _require_root("site.edit_page")
+    texts = _read_texts(name)
     form = PageForm(text=texts[0], text_en=texts[1])
     record_version(repr(texts))
 

@@ -32,7 +32,8 @@ class Policy(NamedTuple):
 def build_policy(lang: str = "zh") -> Policy:
     """Return the policy in force, without a query."""
     translate: Translate = in_english if lang == "en" else str
-    settings, identity = current_app.extensions["settings"], site_identity.get()
+    settings = current_app.extensions["settings"]
+    identity = site_identity.get()
     facts = {
         "operator": identity.operator,
         "contact": identity.contact,

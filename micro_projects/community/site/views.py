@@ -68,7 +68,8 @@ def accept_policy() -> Any:
 
 def _render_policy(name: str, refused: Refused | None) -> str:
     """Render the text in force, with what the user accepted and what has changed since."""
-    actor, policy = get_actor_or_none(), build_policy()
+    actor = get_actor_or_none()
+    policy = build_policy()
     acceptances = queries.list_acceptances(actor.id) if actor else ()
     is_accepted = any(acceptance.version == policy.version for acceptance in acceptances)
     if is_accepted:

@@ -259,7 +259,8 @@ class _SharedCalls(Calls):
             return _list_desk_kinds()
         hook, only_kind = HOOKS.get(name, (None, None))
         declared = [only_kind or key for key in hook.functions] if hook else []
-        keys, suffix = messaging_hookspecs.find_excluded_recipients.kinds(), f".{name}"
+        keys = messaging_hookspecs.find_excluded_recipients.kinds()
+        suffix = f".{name}"
         return declared + [key.removesuffix(suffix) for key in keys if key.endswith(suffix)]
 
     def __call__(self, name: str, kind: str, *args: Any, **kwargs: Any) -> Any:

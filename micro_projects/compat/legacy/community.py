@@ -161,7 +161,8 @@ def check(place: Place, data: bytes, now: datetime) -> ParsedRoll:
 
 # From community.people.roll.rules
 
-ROLL_COLUMNS, ROLL_NEEDED = ROLL.headings, ROLL.needed
+ROLL_COLUMNS = ROLL.headings
+ROLL_NEEDED = ROLL.needed
 
 _HERE = N_("此人已在本社区名册上。")
 

@@ -8,8 +8,9 @@ from micro_projects.web.formatting import ZONE
 
 # From demo.filling
 
-LAST_YEAR_BEGAN, THIS_YEAR_BEGAN = timedelta(days=400), timedelta(days=33)
-"""For programs of the first release, which dated the demo back from today."""
+# For programs of the first release, which dated the demo back from today.
+LAST_YEAR_BEGAN = timedelta(days=400)
+THIS_YEAR_BEGAN = timedelta(days=33)
 
 
 # From demo.meeting

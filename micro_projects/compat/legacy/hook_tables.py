@@ -19,7 +19,8 @@ def _build_tables(
     """Return a package's hook implementations by (name, kind) and its event listeners as (name, kind, function), in
     the format of earlier releases.
     """
-    answers, listens = {}, []
+    answers = {}
+    listens = []
     for hook, key, function in import_module(f"micro_projects.{package}.hooks").BINDINGS:
         if hook in _OLD_NAMES:
             name, only_kind = _OLD_NAMES[hook]

@@ -72,7 +72,8 @@ class ButtonContext:
 
 def list_buttons(seen: ButtonContext, by: Actor | None, now: datetime) -> list[ActionButton]:
     """Return the user's steps in a project, then what else they may do."""
-    lines, buttons = describe_project_steps(seen.whole.project, by, now), []
+    lines = describe_project_steps(seen.whole.project, by, now)
+    buttons = []
     for line in lines:
         if is_task_of(line.step, by, now) and not line.step.optional:
             waits = [_("等到%(at)s", at=moment(line.waits_until))] if line.waits_until else []

@@ -33,8 +33,11 @@ from micro_projects.web.forms import Form
 
 # From supervision.audits.flags.queries
 
-LOOKED_AT, ROUNDS, MONEY_LOOKED_AT, PAIRS_LOOKED_AT = 500, 200, 1_500, 5_000
-"""Former limits on the rows read; the flags now read all."""
+# Former limits on the rows read; the flags now read all.
+LOOKED_AT = 500
+ROUNDS = 200
+MONEY_LOOKED_AT = 1_500
+PAIRS_LOOKED_AT = 5_000
 
 
 def packs(paths: Sequence[str]) -> dict[int, Ruleset]:

@@ -42,10 +42,8 @@ def list_audit_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
 
 def list_draws_to_prepare(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
     """Return the projects for which the actor must prepare a draw or find volunteers."""
-    steps, names = (
-        list_own_steps(actor, now, ["oversight"]),
-        ("supervision.prepare_lot", "supervision.recruit"),
-    )
+    steps = list_own_steps(actor, now, ["oversight"])
+    names = ("supervision.prepare_lot", "supervision.recruit")
     titles = {step.record.code: step.record.title for step in steps if step.name in names}
     query = select(SubjectRow.code, Supervision).join(Supervision, Supervision.project_id == SubjectRow.id)
     rows = db.session.execute(query.where(SubjectRow.code.in_(titles)).order_by(Supervision.lot_due_at))

@@ -19,7 +19,8 @@ from micro_projects.kernel.refusal import N_
 
 _DEFAULTS = (Ruleset(), build_ruleset())
 """Both count as the system's defaults: those of older cycles, and those offered to a new community."""
-_YES, _NO = N_("是"), N_("否")
+_YES = N_("是")
+_NO = N_("否")
 _POINTS = N_("%(n)s 分")
 _PER_BALLOT = N_("每张选票 %(n)s 分")
 """The minimum share when scores are points: 1% of the ballots is 0.01 point per ballot."""
@@ -91,7 +92,8 @@ def changed(pack: Ruleset, before: Ruleset | None = None) -> list[RuleRow]:
 
 def _build_rule_row(ruleset: Ruleset, name: str, before: Ruleset | None = None) -> RuleRow:
     """Format one rule with its source, and with its default and previous values where they differ."""
-    value, standard = getattr(ruleset, name), getattr(Ruleset(), name)
+    value = getattr(ruleset, name)
+    standard = getattr(Ruleset(), name)
     row = RuleRow(_(LABELS[name]), format_rule(ruleset, name), usual_source(name), says=_(ENTRIES[name].says))
     if all(value != getattr(default, name) for default in _DEFAULTS):
         row = replace(row, source=_(OWN), default=format_value(name, standard))
@@ -127,7 +129,8 @@ def _format_in_points(name: str, value: int) -> str:
 def notice_ground(pack: Ruleset, kind: str, *, simplified: bool = False) -> str:
     """Return a sentence citing the rule, and any guidance, that sets the period for notices of `kind`."""
     kind = SHARED_PERIODS.get(kind, kind)
-    days, standard = pack.notice_days.get(kind), Ruleset().notice_days.get(kind)
+    days = pack.notice_days.get(kind)
+    standard = Ruleset().notice_days.get(kind)
     if days is None:
         return str(_("本年度实施细则没有给这一类规定公示期，公布即可，不等期满"))
     if simplified and pack.simplified_notice_days < days:
@@ -195,6 +198,7 @@ def format_fault(fault: Fault) -> str:
     facts = {key: _(value) if isinstance(value, str) else str(value) for key, value in fault.facts.items()}
     if fault.why == OUTSIDE:
         entry = ENTRIES[fault.rule]
-        low, high = amount(entry.unit, entry.low), amount(entry.unit, entry.high)
+        low = amount(entry.unit, entry.low)
+        high = amount(entry.unit, entry.high)
         facts = {"low": low, "high": high, "why": _(entry.why)}
     return str(_(fault.why, **facts))

@@ -7,10 +7,15 @@ from dataclasses import dataclass, field
 
 from micro_projects.kernel.refusal import N_
 
-MONEY, SHARE, YES, ONE, SEVERAL = "money", "share", "yes", "one", "several"
-"""Special units: fen, basis points, boolean, and single or multiple choice from `RuleSpec.words`."""
-TEXT, LINES = "text", "lines"
-"""Units of optional free text, on one line or several, of at most `RuleSpec.high` characters."""
+# Special units: fen, basis points, boolean, and single or multiple choice from `RuleSpec.words`.
+MONEY = "money"
+SHARE = "share"
+YES = "yes"
+ONE = "one"
+SEVERAL = "several"
+# Units of optional free text, on one line or several, of at most `RuleSpec.high` characters.
+TEXT = "text"
+LINES = "lines"
 
 WORKING_DAYS = N_("%(n)s 个工作日")
 DAYS = N_("%(n)s 天")

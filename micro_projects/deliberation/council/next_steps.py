@@ -46,7 +46,8 @@ NUMBER = N_("录入抽签号码，定出纪要的签署人")
 CORRECTIONS = N_("处理对纪要的更正")
 SIGN = N_("核对并签署纪要")
 OFFICE = N_("第%(item)d项交街道决定：请决定")
-_MODERATOR, _MEMBER = frozenset({"moderator"}), frozenset({"council_member"})
+_MODERATOR = frozenset({"moderator"})
+_MEMBER = frozenset({"council_member"})
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
@@ -60,7 +61,8 @@ def list_session_steps(scope: Scope) -> list[NextStep]:
     """Return the steps of open sessions."""
     steps = list(_iter_referral_steps(scope))
     for row in scope.load_once(load_sessions):
-        session, record = row.session, row.record
+        session = row.session
+        record = row.record
         if scope.code not in ("", record.code, *record.concerns):
             continue
         is_past = scope.now.astimezone(ZONE).date() > session.starts_at.astimezone(ZONE).date()
@@ -114,7 +116,8 @@ def _load_challenges(scope: Scope) -> list[tuple[str, int, datetime]]:
 
 def _build_paper_step(scope: Scope, row: OpenSession, record: OpenRecord) -> NextStep:
     """Return the entering, correcting or confirming of a paper record."""
-    paper, args = row.paper, record.page.args
+    paper = row.paper
+    args = record.page.args
     due = (paper.entered_at if paper else row.session.starts_at) + TIME_TO_RECORD
     enter = partial(
         assign_step,

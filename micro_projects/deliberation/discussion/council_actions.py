@@ -163,10 +163,8 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     rows = proposal_queries.by_ids(list(ids))
     conditions = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in rows}}
-    counts, comments = (
-        comment_queries.arguments(ids),
-        comment_queries.list_latest_visible(ids, COMMENTS_SHOWN),
-    )
+    counts = comment_queries.arguments(ids)
+    comments = comment_queries.list_latest_visible(ids, COMMENTS_SHOWN)
     cards = hookspecs.get_argument_cards(ids) if hookspecs.get_argument_cards.is_implemented() else {}
     on_card = {
         proposal_id: {reason.text for reason in (*card.for_, *card.against)}
@@ -237,7 +235,8 @@ def _build_opinion_facts(by_proposal: dict[int, CurrentOpinions]) -> dict[int, l
         for proposal_id, current in by_proposal.items()
     }
     opinion_ids = [row.id for opinions in rows.values() for row in opinions]
-    items, files = opinion_queries.items(opinion_ids), opinion_queries.files(opinion_ids)
+    items = opinion_queries.items(opinion_ids)
+    files = opinion_queries.files(opinion_ids)
     return {
         proposal_id: [opinion_facts(row, items[row.id], files[row.id]) for row in opinions]
         for proposal_id, opinions in rows.items()

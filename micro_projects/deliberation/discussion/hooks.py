@@ -59,7 +59,8 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
 def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
     """Return the motions to advance those proposals on notice that were assessed at screening."""
     ids = [proposal.id for proposal in earliest]
-    opinions, versions = opinion_queries.in_force(ids), proposal_queries.versions(ids)
+    opinions = opinion_queries.in_force(ids)
+    versions = proposal_queries.versions(ids)
     ready = [
         opinion_queries.ReadyProposal(
             proposal, proposal_queries.cycle_of(proposal), assessed, versions[proposal.id].text_hash

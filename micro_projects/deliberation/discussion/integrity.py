@@ -13,7 +13,8 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import Proposal
 
-PRICES, CONDITIONS = "8 prices", "1 conditions"
+PRICES = "8 prices"
+CONDITIONS = "1 conditions"
 
 
 def prices() -> Iterator[Finding]:

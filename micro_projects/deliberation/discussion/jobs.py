@@ -30,7 +30,8 @@ _SUFFIX = {"opinion": "", "legality": "/legality"}
 
 def late_opinions(now: datetime) -> Iterator[Due]:
     """Yield a job per proposal version for overdue feasibility and price opinions, and one for legality (P7)."""
-    working_days, done = calendar(), proposal_queries.done_keys(OPINION)
+    working_days = calendar()
+    done = proposal_queries.done_keys(OPINION)
     missed = []
     for pending in opinion_queries.awaited():
         until = add_working_days(pending.since, pending.cycle.pack.opinion_days, working_days)

@@ -153,7 +153,8 @@ def _iter_opinion_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) ->
 
 def _iter_deliberation_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
     """Yield what the author must change, or what the proposal waits for."""
-    proposal, obstacle = row.proposal, _find_obstacle(scope, row, batch)
+    proposal = row.proposal
+    obstacle = _find_obstacle(scope, row, batch)
     ask_author = partial(assign_to_author, scope, proposal, row.is_author_listed)
     legality = scope.load_once(load_unmet_conditions)[proposal.id].get("legality")
     is_unlawful = legality is not None and legality.state == "against"
@@ -220,10 +221,8 @@ def _select_questions(place_ids: Sequence[int]) -> Executable:
 def _iter_visit_steps(scope: Scope) -> Iterator[NextStep]:
     """Yield the reports on site visits, which the planner or a worker writes."""
     for proposal, is_listed, visit in db.session.execute(*_select_visits(scope.place_ids, scope.now)):
-        days, page = (
-            days_late(visit.report_due_at, scope.now),
-            Link("deliberation.reporting_visit", {"token": visit.token}),
-        )
+        days = days_late(visit.report_due_at, scope.now)
+        page = Link("deliberation.reporting_visit", {"token": visit.token})
         step = assign_step(
             scope,
             build_record(proposal),
@@ -280,10 +279,8 @@ def _iter_agenda_steps(scope: Scope) -> Iterator[NextStep]:
         return
     query = due_queries.select_without_agenda_opinion().where(SubjectRow.place_id.in_(scope.place_ids))
     for cycle_id, since in db.session.execute(query).all():
-        batch, due = (
-            scope.load_once(load_batches)[cycle_id],
-            add_working_days(since, rules.AGENDA_DAYS, scope.load_once(load_calendar)),
-        )
+        batch = scope.load_once(load_batches)[cycle_id]
+        due = add_working_days(since, rules.AGENDA_DAYS, scope.load_once(load_calendar))
         if scope.now < due:
             page = Link("deliberation.agenda_opinion", batch.cycle.url_args)
             yield assign_step(

@@ -82,8 +82,12 @@ class DiscussionOverview(NamedTuple):
 def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
     """Load the summary of a proposal's discussion, opinions, ballot conditions and site visits in one query."""
     assert proposal.cycle_id is not None
-    summary, opinions, conditions, first_notice_at = Summary(0, 0, 0, None), {}, {}, None
-    visits, calendar = Visits(), 0
+    summary = Summary(0, 0, 0, None)
+    opinions = {}
+    conditions = {}
+    first_notice_at = None
+    visits = Visits()
+    calendar = 0
     for row in (
         Row(*values) for values in db.session.execute(*_select_overview(now, proposal.id, proposal.cycle_id))
     ):
@@ -97,7 +101,8 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
             if kind == "legality":
                 conditions[kind] = ConditionRecord(kind, row.version, bool(row.good), row.who, row.at)
         elif row_type == "D2":
-            first_notice_at, calendar = row.at, row.version
+            first_notice_at = row.at
+            calendar = row.version
         elif row_type == "visit":
             visits = visits._replace(**({"reported": row.version} if kind == "reported" else {kind: row.at}))
         else:
@@ -219,7 +224,8 @@ def _select_visit_summaries(proposal_id: int, now: datetime) -> list[Select[*tup
         columns = union_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **aggregates)
         return select(*columns).where(SiteVisit.proposal_id == proposal_id)
 
-    unreported, begun = site_visit_queries.open_visits(), SiteVisit.starts_at <= now
+    unreported = site_visit_queries.open_visits()
+    begun = SiteVisit.starts_at <= now
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     return [
         select_row("reported", version=func.count()).where(reported),

@@ -80,7 +80,8 @@ def _render_discussion(
 def _render_assessments(
     proposal: Proposal, actor: Actor | None, overview: page_queries.DiscussionOverview, now: datetime
 ) -> Markup:
-    cycle, is_deliberating = proposal_queries.cycle_of(proposal), rules.may_speak(proposal.state)
+    cycle = proposal_queries.cycle_of(proposal)
+    is_deliberating = rules.may_speak(proposal.state)
     shows_conditions = proposal.state in _WITH_CONDITIONS
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(

@@ -32,7 +32,8 @@ def agenda_opinion(place: str, year: Slug) -> Any:
 @allow("deliberation.agenda_opinion")
 def agenda_opinion_post(place: str, year: Slug) -> Any:
     """Submit the committee's opinion on a cycle's agenda (P7)."""
-    form, cycle = AgendaForm(), cycle_queries.cycle(place, year)
+    form = AgendaForm()
+    cycle = cycle_queries.cycle(place, year)
     return handle_form(
         form,
         lambda at: actions.opine_on_agenda(get_actor(), cycle, form.text.data, at),
@@ -44,7 +45,8 @@ def agenda_opinion_post(place: str, year: Slug) -> Any:
 
 def _render_agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
     """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     since = queries.agenda_since(cycle.id)
     until = place_queries.due_after(since, rules.AGENDA_DAYS) if since else None
     opinion = queries.agenda_opinion(cycle.id)

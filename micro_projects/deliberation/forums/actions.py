@@ -259,7 +259,8 @@ def hold(by: Actor, forum: Forum, now: datetime) -> None:
 def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
     """Mark a forum as held, set the feedback deadline, notify the responsible role and publish the points raised."""
     until = place_queries.due_after(now, forum.feedback_days)
-    forum.held_at, forum.feedback_due_at = now, until
+    forum.held_at = now
+    forum.feedback_due_at = until
     audit_trail.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
     attendee_count = queries.count_attendees(queries.participants(forum.id))
     points = queries.points(forum.id)

@@ -50,11 +50,9 @@ def snapshot_roll(forum: Forum) -> RollSnapshot:
 
     Slow for a large roll, so call it before taking the write lock.
     """
-    since, people, dimensions = (
-        change_detection.get_last_audit_id(),
-        queries.population(forum.place_id),
-        forum.dimensions.split(),
-    )
+    since = change_detection.get_last_audit_id()
+    people = queries.population(forum.place_id)
+    dimensions = forum.dimensions.split()
     by_person = {resident.person_id: resident for resident in people}
     codes = Population.of(by_person)
     cells = draw_rules.merge_small_strata(
@@ -160,7 +158,8 @@ def invite_drawn_residents(lot: RandomDraw, member_ids: Sequence[int], by: Actor
         if isinstance(member_ids, Members)
         else [drawn_code for drawn_code, _ in queries.list_draw_order(lot.id)]
     )
-    cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
+    cells = queries.cells(forum.id)
+    dimensions = forum.dimensions.split()
     limits = draw_rules.quotas(cells, dimensions, forum.places)
     picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
     people = {code: member_ids[order.index(code)] for code in picked.chosen}

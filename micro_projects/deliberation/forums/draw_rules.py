@@ -13,8 +13,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 DIMENSIONS = ("grid", "age", "sex")
-OTHER, UNKNOWN = "other", "unknown"
-"""Categories for merged small cells, and for people whose value is missing from the roll."""
+# Categories for merged small cells, and for people whose value is missing from the roll.
+OTHER = "other"
+UNKNOWN = "unknown"
 SMALLEST_CELL = 5
 Cell = tuple[str, ...]
 """A stratum: one category per requested dimension, in dimension order."""
@@ -70,7 +71,8 @@ def quotas(cells: Mapping[str, Cell], dimensions: Sequence[str], seats: int) -> 
     """Return the seat quotas of a stratified random draw: for each category of each dimension (such as an age
     band), its population share of `seats`, rounded down and up. `cells` maps candidates to their categories.
     """
-    result, sizes = [], Counter(cells.values())
+    result = []
+    sizes = Counter(cells.values())
     for index, dimension in enumerate(dimensions):
         counts: Counter[str] = Counter()
         for cell, size in sizes.items():

@@ -69,7 +69,8 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         outcome, reason = answers.get(point.number, ("", ""))
         require(outcome in rules.OUTCOMES and reason.strip(), refusals.UNANSWERED, number=point.number)
         require(len(reason) <= LONGEST_WHY, refusals.WHY_TOO_LONG, number=point.number, most=LONGEST_WHY)
-        point.outcome, point.why = outcome, reason.strip()
+        point.outcome = outcome
+        point.why = reason.strip()
     db.session.flush()
     for point in points:
         if has_placeholder(point.text):  # a reply is hidden with its point, which it may repeat

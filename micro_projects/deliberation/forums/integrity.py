@@ -46,7 +46,8 @@ def check_draw_results() -> Iterator[Finding]:
     query = select(Forum, SubjectRow.code).join(SubjectRow, SubjectRow.id == Forum.id)
     for forum, code in db.session.execute(query.where(Forum.drawn_at.is_not(None))):
         order = [drawn_code for drawn_code, _ in queries.list_draw_order(forum.lot_id or 0)]
-        cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
+        cells = queries.cells(forum.id)
+        dimensions = forum.dimensions.split()
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
         first_invited = {

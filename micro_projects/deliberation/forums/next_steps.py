@@ -56,7 +56,8 @@ def _select_forums(place_ids: Sequence[int], viewer_id: int) -> Executable:
 def _iter_forum_steps(
     scope: Scope, forum: Forum, has_unconfirmed: bool, reply_until: datetime | None
 ) -> Iterator[NextStep]:
-    args, is_ahead = {"code": forum.code}, scope.now < forum.starts_at
+    args = {"code": forum.code}
+    is_ahead = scope.now < forum.starts_at
     record = OpenRecord(
         "forum",
         forum.code,

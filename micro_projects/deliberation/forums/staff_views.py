@@ -72,7 +72,8 @@ def _redirect_to_staff_page(code: str) -> Any:
 @allow("forum.prepare_draw")
 def prepare_draw(code: str) -> Any:
     """Set up a forum's random draw, publishing its strata, quotas and the source of the public number."""
-    form, snapshot = AnnounceDrawForm(), draw_actions.snapshot_roll(queries.forum(code))
+    form = AnnounceDrawForm()
+    snapshot = draw_actions.snapshot_roll(queries.forum(code))
     return handle_form(
         form,
         lambda at: draw_actions.prepare(

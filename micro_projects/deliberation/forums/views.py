@@ -74,7 +74,8 @@ def _render_call_page(community: Place, form: Call, extra: list[str] | None = No
 @allow("forum.call")
 def call_post(place: str) -> Any:
     """Announce a forum from the submitted form and redirect to it."""
-    community, form = _get_permitted_community(place), Call()
+    community = _get_permitted_community(place)
+    form = Call()
     return handle_form(
         form,
         lambda at: actions.call(get_actor(), community, _build_plan(form), at),
@@ -113,7 +114,9 @@ def forum(code: str) -> Any:
 def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     """Render a forum's public page with the sign-up `form` and its error messages `extra`."""
     details = queries.page(code)
-    forum_row, place, actor = details.forum, details.place, get_actor_or_none()
+    forum_row = details.forum
+    place = details.place
+    actor = get_actor_or_none()
     rows = queries.numbered(forum_row.id)
     own_participation = next(
         (
@@ -179,7 +182,8 @@ def sign_up(code: str) -> Any:
 @allow("forum.reply")
 def reply(code: str) -> Any:
     """Accept or decline an invitation, or leave a forum. An assisting community worker returns to the staff page."""
-    choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
+    choice = request.form.get("choice", "")
+    entry = request.form.get("entry", "")[:40]
     participant_id = parse_integer(request.form.get("participant", "")) or 0
     lineup = (
         participation_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None

@@ -33,7 +33,8 @@ def set_policy(by: Actor, place: Place, mode: str, words: str, now: datetime) ->
 
 def hold_if_required(kind: str, said_id: int, place_id: int, now: datetime) -> None:
     """Hold a post if a policy covers it. Call this once it is stored, before its text is sent anywhere."""
-    mode, key = get_mode(place_id), rules.PostKey(kind, said_id)
+    mode = get_mode(place_id)
+    key = rules.PostKey(kind, said_id)
     if mode == "all" or (mode == "words" and find_matches(_read_with_captions(key), place_id)):
         review_actions.hold_post(CLOCK_ACTOR, key, now)
 

@@ -53,9 +53,11 @@ def list_posts(record: str, code: str) -> str:
     if record == "notice":
         return _render_notice_records(code)
     require(record in post_queries.SECTIONS, rules.NO_WORDS)
-    kinds, before = post_queries.list_kinds(record), 0
+    kinds = post_queries.list_kinds(record)
+    before = 0
     if request.args.get("kind") in kinds:
-        kinds, before = [request.args["kind"]], paging.after_id()
+        kinds = [request.args["kind"]]
+        before = paging.after_id()
     pages = {
         kind: paging.page(
             post_queries.list_posts(kind, code, before, paging.SIZE + 1), lambda post: post.said_id
@@ -111,7 +113,8 @@ def find_page_record() -> tuple[str, str] | None:
 
 
 def _read_record_from_url() -> tuple[str, str] | None:
-    arguments, section = request.view_args or {}, request.path.split("/")[1]
+    arguments = request.view_args or {}
+    section = request.path.split("/")[1]
     if request.endpoint in _COMMUNITY_PAGES:
         return "community", arguments["place"]
     code = arguments.get("code", "")

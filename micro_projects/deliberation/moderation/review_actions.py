@@ -222,7 +222,8 @@ def decide(by: Actor, review: ModerationReview, hide: bool, ground: str, reason:
     require(review.state in rules.UNDECIDED, WRONG_STATE)
     reason = _validate_reason(reason)
     require(not hide or ground in rules.GROUNDS, rules.NO_GROUND)
-    office, was_suspended = _require_deciding_role(by, review, now), review.state == "suspended"
+    office = _require_deciding_role(by, review, now)
+    was_suspended = review.state == "suspended"
     if hide:
         _require_no_quotation(review, reason)
     outcome, ground = ("hide", ground) if hide else ("keep", "")
@@ -263,7 +264,8 @@ def appeal(by: Actor, review: ModerationReview, text: str, now: datetime) -> Non
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
     if now >= review.due_at:
-        since, days = review.state_since, cycle_queries.ruleset_of(review.place_id).appeal_days
+        since = review.state_since
+        days = cycle_queries.ruleset_of(review.place_id).appeal_days
         outage_deadlines.require_none_owed(since, due_after(since, days), now)
     require(now < review.due_at, rules.APPEAL_OVER)
     db.session.add(ModerationAppeal(review_id=review.id, by_id=by.id, text=_validate_reason(text), at=now))
@@ -335,7 +337,8 @@ def note_overdue(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Publish that a review missed its deadline and escalate it to the next role, if any; run by the scheduler."""
     permit(by, "conduct.note_overdue", review.place_id, review.path)
     require(review.state in rules.WAITING and review.due_at <= now, rules.NOT_OVERDUE)
-    office, until = review.office, review.due_at
+    office = review.office
+    until = review.due_at
     audit_trail.write_audit_entry(
         by, "conduct.overdue", _to_subject(review), now, office=office, until=until.isoformat()
     )

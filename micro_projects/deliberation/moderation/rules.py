@@ -134,8 +134,9 @@ TOO_MANY = Refusal(
     N_("%(opens)s以后可以再发表；写好的内容还在页面里，请先不要关闭。"),
     429,
 )
-GUEST_REPORTS_PER_ADDRESS, GUEST_REPORTS_IN_ALL = 6, 120
-"""Limits on reports without an account within `people.rules.WINDOW`."""
+# Limits on reports without an account within `people.rules.WINDOW`.
+GUEST_REPORTS_PER_ADDRESS = 6
+GUEST_REPORTS_IN_ALL = 120
 TOO_MANY_GUEST_REPORTS = Refusal(
     "too_many_guest_reports",
     N_("刚才没有登录的举报太多，这一条还没有收下。"),

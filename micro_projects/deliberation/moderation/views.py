@@ -63,7 +63,8 @@ def report(token: str) -> Any:
 @allow("conduct.report_as_guest")
 def report_post(token: str) -> Any:
     """Submit a report of a contribution."""
-    form, actor = ReportForm(), get_actor_or_none()
+    form = ReportForm()
+    actor = get_actor_or_none()
 
     def limit_guests() -> None:
         if actor is None:
@@ -103,7 +104,8 @@ def _find_own_report(review: ModerationReview) -> Report | None:
 def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     """Render the form for reporting a contribution, with the user's earlier report if there is one."""
     key = review_queries.get_post_key(token)
-    content, review = review_queries.get_contribution_text(*key), review_queries.find_latest_review(*key)
+    content = review_queries.get_contribution_text(*key)
+    review = review_queries.find_latest_review(*key)
     if review is not None and review.state == "released":
         review = None
     actor = get_actor_or_none()
@@ -133,7 +135,9 @@ def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
 @allow("conduct.hide")
 def hide(token: str) -> Any:
     """Hide a post at once, pending review."""
-    form, actor, key = HideForm(), get_actor(), review_queries.get_post_key(token)
+    form = HideForm()
+    actor = get_actor()
+    key = review_queries.get_post_key(token)
     content = review_queries.get_contribution_text(*key)
     permit(actor, "conduct.hide", content.place_id, content.path)
 
@@ -177,7 +181,8 @@ def _render_review_page(
     review: ModerationReview, extra: Any = (), words: str | None = None, **forms: Any
 ) -> str:
     """Render a moderation review, showing only what the viewer may see; raises `Refused` if they may not see it."""
-    actor, at = get_actor_or_none(), now()
+    actor = get_actor_or_none()
+    at = now()
     decisions = review_queries.decisions(review.id)
     was_hidden = False in decisions and decisions[False].outcome == "hide"
     is_staff = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
@@ -363,7 +368,8 @@ def decide_appeal(token: str) -> Any:
 @allow("conduct.read_hidden")
 def read_hidden(token: str) -> Any:
     """Show hidden text to an authorised reader, recording the viewing in the audit trail and the public count."""
-    form, row = ReadForm(), review_queries.review(token)
+    form = ReadForm()
+    row = review_queries.review(token)
     return handle_form(
         form,
         lambda at: review_actions.read_hidden(get_actor(), row, form.reason.data or "", at),
@@ -384,7 +390,8 @@ def read_hidden(token: str) -> Any:
 @allow("conduct.read")
 def public(place: str) -> Any:
     """Show a community's moderation statistics and the paginated list of hiding decisions."""
-    community, at = place_queries.community(place), now()
+    community = place_queries.community(place)
+    at = now()
     by_month = public_queries.months(community.id)
     rows = public_queries.list_hidden_posts(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
@@ -403,7 +410,8 @@ def public(place: str) -> Any:
 @allow("conduct.read")
 def public_json(place: str) -> Any:
     """Return a community's moderation statistics as JSON."""
-    community, at = place_queries.community(place), now()
+    community = place_queries.community(place)
+    at = now()
     statistics = public_queries.as_json(
         public_queries.months(community.id), public_queries.waiting(community.id, at)
     )

@@ -45,7 +45,8 @@ def open_conversation(
     `period` is (opens at, closes at). The question and period cannot be changed afterwards.
     """
     permit(by, "conversation.open", place.id, place.path)
-    question, about = clean_line(question), clean_paragraphs(about)
+    question = clean_line(question)
+    about = clean_paragraphs(about)
     require(question, rules.EMPTY)
     require(len(question) <= rules.LONGEST_QUESTION, rules.TOO_LONG, most=rules.LONGEST_QUESTION)
     require(len(about) <= rules.LONGEST_ABOUT, rules.TOO_LONG, most=rules.LONGEST_ABOUT)

@@ -35,10 +35,8 @@ def answering(code: str) -> Any:
     page = queries.load_survey_page(code)
     conversation = page.conversation
     entry = require_roll_entry(get_actor(), conversation)
-    participation, skipped = (
-        queries.load_participant_progress(conversation.id, entry),
-        _read_skipped_numbers(),
-    )
+    participation = queries.load_participant_progress(conversation.id, entry)
+    skipped = _read_skipped_numbers()
     statements = queries.statements(conversation.id)
     requested_number = parse_integer(request.args.get("statement", ""))
     waiting = [statement for statement in statements if statement.id not in participation.answered]
@@ -121,7 +119,8 @@ def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> s
     """Render the form for adding a statement; raises `Refused` unless the user is on the roll or a community
     worker.
     """
-    page, actor = queries.load_survey_page(code), get_actor()
+    page = queries.load_survey_page(code)
+    actor = get_actor()
     conversation = page.conversation
     worker = is_worker(actor, conversation.path)
     require(worker or actor.roll_entry(conversation.place_id) is not None, rules.NOT_LISTED)

@@ -71,7 +71,8 @@ def cards(ids: Sequence[int]) -> dict[int, Card]:
                 [row for row in rows if row.argument.proposal_id == proposal_id]
             )
         }
-        for_, against = sides["for"], sides["against"]
+        for_ = sides["for"]
+        against = sides["against"]
         cards_by_proposal[proposal_id] = Card(
             [_build_card_line(row) for row in for_.shown],
             [_build_card_line(row) for row in against.shown],

@@ -90,7 +90,9 @@ def _store_result(conversation_id: int, version: int, result: Result, now: datet
             OpinionResult(conversation_id=conversation_id, version=version, at=now, content=content)
         )
     else:
-        row.version, row.at, row.content = version, now, content
+        row.version = version
+        row.at = now
+        row.content = content
     db.session.flush()
 
 

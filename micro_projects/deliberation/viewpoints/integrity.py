@@ -83,7 +83,8 @@ def results_again() -> Iterator[Finding]:
         .where(Conversation.state == "closed", ~BEING_CUT)
     )
     for row, code, version in db.session.execute(query).all():
-        answers, stored = group_queries.load_closed_answers(row.conversation_id), results.read(row.content)
+        answers = group_queries.load_closed_answers(row.conversation_id)
+        stored = results.read(row.content)
         if row.version != version:
             yield Finding(CHECK, f"survey {code}: its result was not computed from the final answers")
         elif tuple(answers.numbers) == stored.numbers:

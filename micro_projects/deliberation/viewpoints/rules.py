@@ -19,7 +19,8 @@ OWN_STATEMENTS = 3
 OWN_ARGUMENTS = 3
 SEEDS = (3, 20)
 MOST_STATEMENTS = 200
-SHORTEST, LONGEST_OPEN = timedelta(days=3), timedelta(days=60)
+SHORTEST = timedelta(days=3)
+LONGEST_OPEN = timedelta(days=60)
 FEWEST = 20
 """Minimum number of participants before any result is shown."""
 AGAIN = timedelta(minutes=10)
@@ -119,7 +120,8 @@ def whole_sentences(text: str, passage: str) -> bool:
     """
     at = text.find(passage)
     while at >= 0:
-        before, after = text[:at].rstrip(), text[at + len(passage) :]
+        before = text[:at].rstrip()
+        after = text[at + len(passage) :]
         begins = not before or before[-1] in _SENTENCE_ENDINGS
         if begins and (
             not after.strip() or passage[-1:] in _SENTENCE_ENDINGS or after.lstrip()[0] in "。！!"

@@ -54,7 +54,8 @@ def opening(place: str) -> Any:
 @allow("conversation.open")
 def opening_post(place: str) -> Any:
     """Open a viewpoint survey from the submitted form and redirect to it."""
-    form, community = ConversationForm(), place_queries.place(place)
+    form = ConversationForm()
+    community = place_queries.place(place)
 
     def open_survey(at: datetime) -> str:
         """Open the viewpoint survey described in the form and return its code."""
@@ -93,7 +94,9 @@ def _render_new_survey_form(place: str, form: ConversationForm, extra: Any = ())
 @allow("viewpoint.read")
 def conversation(code: str) -> Any:
     """Show a survey: its question, the user's progress and, once enough people have taken part, its result."""
-    actor, sheet, at = get_actor_or_none(), queries.load_survey_page(code), now()
+    actor = get_actor_or_none()
+    sheet = queries.load_survey_page(code)
+    at = now()
     survey = sheet.conversation
     result = sheet.read
     display = results.prepare_display(result) if result and not rules.missing(survey.participants) else None

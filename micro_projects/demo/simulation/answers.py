@@ -59,10 +59,8 @@ def _invent_value(field: Field, now: datetime) -> str:
 
 def _make_upload(field: Field, *, is_captioned: bool) -> tuple[str, bytes, str]:
     """Return a tiny photo or scan that is unlike any other, since a reused one is refused or flagged."""
-    picture, file = (
-        Image.frombytes("L", (16, 12), secrets.token_bytes(16 * 12)).resize((64, 48)),
-        io.BytesIO(),
-    )
+    picture = Image.frombytes("L", (16, 12), secrets.token_bytes(16 * 12)).resize((64, 48))
+    file = io.BytesIO()
     if "pdf" in field.attributes.get("accept", "") and not (
         is_captioned or _PHOTO_FIELD.fullmatch(field.name)
     ):

@@ -148,7 +148,8 @@ def sum_closing_postings(year: int) -> Counter[str]:
         .where(Cycle.year == year, LedgerAccount.kind.in_(("carried", "returned")))
         .order_by(Posting.at)
     )
-    postings, sums = db.session.execute(query).all(), Counter[str]()
+    postings = db.session.execute(query).all()
+    sums = Counter[str]()
     for at, kind, amount in postings:
         if at == postings[0].at:  # a debt repaid later goes to the treasury too
             sums[kind] += amount.fen

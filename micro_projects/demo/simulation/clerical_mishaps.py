@@ -12,7 +12,8 @@ from micro_projects.kernel.money import Money
 
 def type_extra_zero(world: World, player: Player, task: Task) -> str | None:
     """Type ten times the price, read the preview's warning and go back."""
-    form, estimate = require_form(player.open(task.url), "/screening"), world.find_idea(task).estimate
+    form = require_form(player.open(task.url), "/screening")
+    estimate = world.find_idea(task).estimate
     if "price" not in form.fields or estimate >= 10_000:
         return None
     preview = player.send(form, {"price": f"{estimate}0"})
@@ -45,7 +46,8 @@ def correct_title(world: World, player: Player, task: Task) -> str:
 
 def mistype_receipt(world: World, player: Player, task: Task) -> str:
     """Claim too little, and correct the amount."""
-    typed, true = world.choose_price(task, 70, 80), world.choose_price(task, 85, 97)
+    typed = world.choose_price(task, 70, 80)
+    true = world.choose_price(task, 85, 97)
     take_task(world, player, task, {"receipts-0-amount": typed.plain()})
     page = _open_correction(player, world.open_record(player, task.code), "receipt")
     description = f"a receipt of {task.code} is corrected from {typed} to {true}"
@@ -54,7 +56,8 @@ def mistype_receipt(world: World, player: Player, task: Task) -> str:
 
 def mistype_contract(world: World, player: Player, task: Task) -> str:
     """Enter a contract ¥90 too low, and correct it."""
-    fields, slip = require_form(player.open(task.url)).fields, Money(90_00)
+    fields = require_form(player.open(task.url)).fields
+    slip = Money(90_00)
     names = ("amount", "milestones-0-amount")
     take_task(
         world, player, task, {name: (Money.parse(fields[name].values[0]) - slip).plain() for name in names}

@@ -22,8 +22,11 @@ from micro_projects.server.scheduler import tick
 
 LONGEST_RUN = timedelta(days=950)
 """Enough for a late second batch and its warranty."""
-LONGEST_WAIT, RETRY_AFTER, PAUSE = timedelta(days=90), timedelta(days=7), timedelta(minutes=3)
-MAX_REFUSALS, MAX_REPEATS = 20, 12
+LONGEST_WAIT = timedelta(days=90)
+RETRY_AFTER = timedelta(days=7)
+PAUSE = timedelta(minutes=3)
+MAX_REFUSALS = 20
+MAX_REPEATS = 12
 _CALLS: dict[str, tuple[str, Sequence[str], int]] = {
     "supervision.await_volunteers": ("supervision.volunteer", NEIGHBOURS, 3),
     "supervision.recruit": ("supervision.volunteer", NEIGHBOURS, 1),
@@ -81,7 +84,8 @@ class Engine:
 
     def _work_through(self, board: Sequence[Task]) -> bool:
         """For each step that is ready, have one of the people whom the board names open their task list."""
-        world, has_acted = self.world, False
+        world = self.world
+        has_acted = False
         visited: set[str] = set()
         seen: set[tuple[str, str]] = set()
         for row in filter(self._is_due, board):
@@ -136,7 +140,8 @@ class Engine:
 
     def _answer_calls(self, board: Sequence[Task]) -> bool:
         """Have a few people volunteer, vote, quote or evaluate, once for each call."""
-        world, has_acted = self.world, False
+        world = self.world
+        has_acted = False
         for row in board:
             call = row.step, row.code, world.now if row.step in _OFFLINE else row.time
             if row.step not in _CALLS or call[2] is None or call in self._answered_calls:

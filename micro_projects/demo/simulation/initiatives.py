@@ -10,8 +10,9 @@ from micro_projects.demo.simulation import routines
 from micro_projects.demo.simulation.installation import RESIDENTS
 from micro_projects.demo.simulation.world import World
 
-AUTHORS, NEIGHBOURS = RESIDENTS[:3], RESIDENTS[3:-2]
-"""The last two residents stay free to fill an office or a seat."""
+# The last two residents stay free to fill an office or a seat.
+AUTHORS = RESIDENTS[:3]
+NEIGHBOURS = RESIDENTS[3:-2]
 
 
 def begin_year(world: World) -> None:

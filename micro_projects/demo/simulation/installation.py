@@ -36,7 +36,8 @@ _LOGINS = (*OFFICE_HOLDERS, "admin", "affairs", *MEMBERS, *RESIDENTS, *FIRMS)
 NAMES = dict(zip(_LOGINS, names(len(_LOGINS)), strict=True))
 HANDYMAN = ("何师傅", "0000-2000009")
 """The name and phone number of a contractor who has no account."""
-DISTRICT, SUBDISTRICT = "QH", "FT"
+DISTRICT = "QH"
+SUBDISTRICT = "FT"
 _AREA_NAMES = ("青禾区", "福田坊街道", "莲花社区")
 
 
@@ -118,7 +119,8 @@ def _add_person(login: str, password_hash: str, now: datetime) -> int:
 
 
 def _appoint(place: Place, login: str, role: str, password_hash: str, now: datetime) -> int:
-    person_id, today = _add_person(login, password_hash, now), now.astimezone(ZONE).date()
+    person_id = _add_person(login, password_hash, now)
+    today = now.astimezone(ZONE).date()
     people_actions.add_role_holding(CLOCK_ACTOR, place.id, person_id, role, today, None, now)
     db.session.flush()
     return person_id

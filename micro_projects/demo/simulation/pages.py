@@ -39,7 +39,8 @@ class Form:
     """A form of a page."""
 
     def __init__(self, page: Page, element: Any) -> None:
-        self.page, self.element = page, element
+        self.page = page
+        self.element = element
         self.url: str = urljoin(page.url, element.get("action", ""))
         self.path = urlsplit(self.url).path
 
@@ -48,7 +49,8 @@ class Form:
         """The enabled fields by name, in the page's order."""
         fields: dict[str, Field] = {}
         for control in self.element.iter("input", "select", "textarea", "button"):
-            name, attributes = control.get("name"), dict(control.attrib)
+            name = control.get("name")
+            attributes = dict(control.attrib)
             if name and "disabled" not in attributes:
                 kind = control.get(
                     "type", {"input": "text", "button": "submit"}.get(control.tag, control.tag)
@@ -78,7 +80,8 @@ class Page:
     """A response, parsed only if somebody reads it."""
 
     def __init__(self, response: httpx.Response) -> None:
-        self.response, self.url = response, str(response.url)
+        self.response = response
+        self.url = str(response.url)
         self.path = response.url.path
 
     @cached_property

@@ -44,7 +44,8 @@ def read_tasks(page: Page, css_class: str) -> list[Task]:
 
 
 def _read_task(page: Page, element: Any) -> Task:
-    urls, times = element.xpath(".//a/@href"), element.xpath(".//time/@datetime")
+    urls = element.xpath(".//a/@href")
+    times = element.xpath(".//time/@datetime")
     return Task(
         step=element.get("data-step", ""),
         code=element.get("data-code", ""),
@@ -64,7 +65,9 @@ class Player:
     """A person with a browser. Every refusal raises `DeadEndError`."""
 
     def __init__(self, login: str, client: httpx.Client, clock: Clock) -> None:
-        self.login, self.client, self.clock = login, client, clock
+        self.login = login
+        self.client = client
+        self.clock = clock
         self.desk: Page | None = None
         """Their task list, as they last saw it."""
 

@@ -123,7 +123,8 @@ def resign_office(world: World, player: Player, task: Task) -> str | None:
 
 def _open_roles(world: World, role: str) -> Page:
     """Open the administrator's page of the area in which a role is held."""
-    admin, area = world.get_player(world.installation.admin), world.installation.place
+    admin = world.get_player(world.installation.admin)
+    area = world.installation.place
     if not world.scenario.standalone:
         area = {
             "officer": SUBDISTRICT,

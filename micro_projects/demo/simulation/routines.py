@@ -92,7 +92,8 @@ def _complete_mishap(description: str, world: World, player: Player, task: Task)
 
 
 def _submit_form(world: World, player: Player, task: Task, answers: Answers) -> Page:
-    page, pattern = player.open(task.url), _FORMS.get(task.step, "")
+    page = player.open(task.url)
+    pattern = _FORMS.get(task.step, "")
     if pattern and not page.find_form(pattern):
         page = player.follow(page, pattern)
     return player.submit(page, pattern, answers, anchor=task.anchor)

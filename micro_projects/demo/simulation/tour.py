@@ -101,7 +101,8 @@ def judge_year(engine: Engine, seed: int, folder: Path) -> YearResult:
         pass
     money_findings = [*world.money_findings, *checks.compare_money(world)]
     with world.app.app_context():
-        open_records, batch_paths = checks.list_open_records(), checks.list_batch_paths()
+        open_records = checks.list_open_records()
+        batch_paths = checks.list_batch_paths()
         stuck = [finding.what for finding in check_stuck_records()]
         carried = checks.sum_closing_postings(world.scenario.start.year)["carried"]
         if carried and len(batch_paths) > 1:

@@ -47,7 +47,8 @@ _CHAIR_FIELDS = {
 
 def plan_sessions(community: Community) -> Iterator[Task]:
     """Take each unfinished session a step further."""
-    stage, now = community.stage, community.now
+    stage = community.stage
+    now = community.now
     unfinished = CouncilSession.state.in_(("convened", "checking_in", "open", "minutes_drafted"))
     for session in community.list_rows(CouncilSession, unfinished):
         code = session.code
@@ -95,7 +96,8 @@ def plan_convening(community: Community) -> Iterator[Task]:
 
 def _check_in(stage: Stage, code: str) -> Page:
     """Check in every absent member, and return the chair's page."""
-    moderator, url = stage.by("moderator"), f"/sessions/{code}"
+    moderator = stage.by("moderator")
+    url = f"/sessions/{code}"
     page = moderator.get(f"{url}/chair")
     if action := meeting.first(page, f"{url}/begin", ""):
         page = moderator.send(page, action)
@@ -111,7 +113,9 @@ def _open_session(stage: Stage, code: str) -> None:
 
 def _chair_session(stage: Stage, code: str) -> None:
     """Decide the rest of the agenda and close the session."""
-    moderator, url, page = stage.by("moderator"), f"/sessions/{code}", _check_in(stage, code)
+    moderator = stage.by("moderator")
+    url = f"/sessions/{code}"
+    page = _check_in(stage, code)
     for _ in range(MOST_STEPS):
         if votes := _choose_votes(stage, code):
             page = moderator.send(page, "/votes", member=votes[0], choice=votes[1])
@@ -144,8 +148,10 @@ def _choose_votes(stage: Stage, code: str) -> tuple[list[str], str] | None:
 
 def _plan_minutes(community: Community, session: CouncilSession) -> Iterator[Task]:
     """Draw the signers and collect their signatures."""
-    code, minutes = session.code, minutes_actions.minutes_of(session)
-    url, corrections = f"/sessions/{code}/minutes", session_queries.suggestions(session.id)
+    code = session.code
+    minutes = minutes_actions.minutes_of(session)
+    url = f"/sessions/{code}/minutes"
+    corrections = session_queries.suggestions(session.id)
     lines = [line for line in session_queries.sign_lines(session.id) if line.round == minutes.round]
     if any(correction.row.state == "open" for correction in corrections):
         return  # the scheduler finalises disputed minutes, with a reservation

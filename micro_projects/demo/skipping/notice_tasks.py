@@ -37,13 +37,16 @@ def plan_objections(community: Community) -> Iterator[Task]:
         Notice.place_id == community.place_id, Objection.state.in_(("received", "acknowledged"))
     )
     for objection in db.session.scalars(query):
-        handler_id, action = objection.handler_id, "/decide"
+        handler_id = objection.handler_id
+        action = "/decide"
         if objection.office == "panel":
             silent = (seat.person_id for seat in objection_queries.panel(objection) if seat.outcome is None)
-            handler_id, action = next(silent, None), "/vote"
+            handler_id = next(silent, None)
+            action = "/vote"
         if handler_id is None:
             continue
-        code, login = objection.code, community.get_login(handler_id)
+        code = objection.code
+        login = community.get_login(handler_id)
         url = f"/objections/{code}"
         if objection.state == "received":
             yield community.plan_form(code, login, url, "/acknowledge")
@@ -71,5 +74,6 @@ def _enter_number(community: Community, lot_id: int) -> None:
                 lot.first_entered_by and community.get_login(lot.first_entered_by) == login
             ):
                 continue
-            url, number = f"/lots/{lot.code}", lot.first_number or PUBLIC_NUMBER
+            url = f"/lots/{lot.code}"
+            number = lot.first_number or PUBLIC_NUMBER
         community.stage.by(login).submit(url, "/number", number=number)

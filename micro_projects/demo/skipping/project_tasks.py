@@ -53,7 +53,8 @@ def plan_supervisors(community: Community) -> Iterator[Task]:
     for project in community.list_rows(
         Project, Project.state.in_(("funded", "procuring", "contracted", *_UNDER_CONTRACT))
     ):
-        code, call = project.code, oversight_queries.supervision(project.id)
+        code = project.code
+        call = oversight_queries.supervision(project.id)
         if call.panel_id in planned_panels:
             continue
         if (lacking := _count_missing_volunteers(community, project)) > 0:
@@ -84,11 +85,9 @@ def plan_procurement(community: Community) -> Iterator[Task]:
     """Take each project a step towards the start of work."""
     stage = community.stage
     for project in community.list_rows(Project, Project.state.in_(("funded", "procuring", "contracted"))):
-        code, work, invitation = (
-            project.code,
-            _load_work(community, project),
-            award_queries.procurement(project.id),
-        )
+        code = project.code
+        work = _load_work(community, project)
+        invitation = award_queries.procurement(project.id)
         if not work.supervisors:
             continue
         if contract := project_queries.contract(project.id):
@@ -109,11 +108,9 @@ def plan_building(community: Community) -> Iterator[Task]:
     """Visit each site, and take its next milestone a step further."""
     stage = community.stage
     for project in community.list_rows(Project, Project.state == "executing"):
-        code, work, contract = (
-            project.code,
-            _load_work(community, project),
-            project_queries.contract(project.id),
-        )
+        code = project.code
+        work = _load_work(community, project)
+        contract = project_queries.contract(project.id)
         if contract is None or not work.supervisors:
             continue
         visitors = set(
@@ -138,11 +135,9 @@ def plan_acceptance(community: Community) -> Iterator[Task]:
     """Have finished work inspected, rectified and accepted."""
     stage = community.stage
     for project in community.list_rows(Project, Project.state.in_(("acceptance", "rectifying"))):
-        code, work, acceptance = (
-            project.code,
-            _load_work(community, project),
-            project_queries.acceptance(project.id),
-        )
+        code = project.code
+        work = _load_work(community, project)
+        acceptance = project_queries.acceptance(project.id)
         if acceptance is None or not work.supervisors:
             continue
         if project.state == "rectifying":
@@ -164,7 +159,8 @@ def plan_acceptance(community: Community) -> Iterator[Task]:
 def plan_payments(community: Community) -> Iterator[Task]:
     """Request, verify and release one payment of each project at a time, and then settle its account."""
     for project in community.list_rows(Project, Project.state.in_(_UNDER_CONTRACT)):
-        code, payments = project.code, project_queries.payments(project.id)
+        code = project.code
+        payments = project_queries.payments(project.id)
         pending = next((payment for payment in payments if payment.state in ("requested", "verified")), None)
         if parties.holds(project):
             continue
@@ -177,7 +173,8 @@ def plan_payments(community: Community) -> Iterator[Task]:
             )
             yield community.plan_form(code, login, f"/projects/{code}/payments/{pending.number}", action)
         elif claim := _find_claim(project, community.now):
-            work, invoice = _load_work(community, project), f"9{project.id:05d}{len(payments):02d}"
+            work = _load_work(community, project)
+            invoice = f"9{project.id:05d}{len(payments):02d}"
             yield Task(code, partial(executing.request_payment, community.stage, work, *claim, invoice))
         elif project.state == "settling":
             yield Task(code, partial(executing.settle, community.stage, [_load_work(community, project)]))

@@ -30,8 +30,9 @@ from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds.models import RollMark, Round
 from micro_projects.web.formatting import ZONE
 
-USUAL_PRICE, LOWEST_PRICE = 30_000, 1_000
-"""In yuan: the price of a proposal without an estimate, and the least that staff assess."""
+# In yuan: the price of a proposal without an estimate, and the least that staff assess.
+USUAL_PRICE = 30_000
+LOWEST_PRICE = 1_000
 KIND_WORDS = {
     "service": ("课", "培训", "讲座", "活动", "义诊", "服务", "class", "course", "service", "party"),
     "goods": ("买", "购", "添置", "buy", "purchase"),
@@ -44,7 +45,8 @@ BALLOTS = 20
 
 def plan_batches(community: Community) -> Iterator[Task]:
     """Open a batch that the council has agreed, or a new one if the visitor's proposal waits in the pool."""
-    place, batches = community.stage.cast.code, cycle_queries.of_place(community.place_id)
+    place = community.stage.cast.code
+    batches = cycle_queries.of_place(community.place_id)
     for batch in batches:
         if batch.state == "moved":
             yield community.plan_form(batch.code, "officer", f"/c/{place}/{batch.slug}/open")
@@ -77,7 +79,8 @@ def plan_support(community: Community) -> Iterator[Task]:
 def plan_screening(community: Community) -> Iterator[Task]:
     """Pass proposals at screening, filling in a missing category or estimate."""
     for proposal in community.list_rows(Proposal, Proposal.state == "seconded"):
-        pack, idea = proposal_queries.cycle_of(proposal).pack, _assess(proposal)
+        pack = proposal_queries.cycle_of(proposal).pack
+        idea = _assess(proposal)
         fields = {"reason": FIT}
         if not proposal.kind:
             fields["kind"] = idea.kind
@@ -104,7 +107,8 @@ def _record_prior_review(stage: Stage, code: str) -> None:
 
 def _assess(proposal: Proposal) -> Idea:
     """Return the category and price that simulated staff give a proposal."""
-    pack, title = proposal_queries.cycle_of(proposal).pack, proposal.title
+    pack = proposal_queries.cycle_of(proposal).pack
+    title = proposal.title
     known = KNOWN.get(title)
     if known and known.price and (known.kind, known.estimate * 100) == (proposal.kind, proposal.estimate.fen):
         return known
@@ -135,7 +139,8 @@ def plan_answers(community: Community) -> Iterator[Task]:
 def plan_opinions(community: Community) -> Iterator[Task]:
     """Give the professional opinions that the current text of each proposal lacks."""
     for proposal in community.list_rows(Proposal, Proposal.state.in_(("deliberating", "advanced"))):
-        code, given = proposal.code, opinion_queries.get_current_opinions(proposal)
+        code = proposal.code
+        given = opinion_queries.get_current_opinions(proposal)
         if given.assessed is None and proposal.state == "deliberating":
             idea = _assess(proposal)
             yield Task(code, partial(deliberating.opine, community.stage, code, idea.price, idea.counted))

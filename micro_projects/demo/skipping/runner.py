@@ -69,7 +69,9 @@ ATTEMPTS = 3
 """A task can fail merely because the scheduler or a visitor acted at the same moment."""
 LONGEST_SKIP = timedelta(days=240)
 """Longer than any window for proposals."""
-FIRST_HOUR, LAST_HOUR, PAUSE = 9, 16, timedelta(hours=2)
+FIRST_HOUR = 9
+LAST_HOUR = 16
+PAUSE = timedelta(hours=2)
 
 
 def skip_phase(stage: Stage, person_id: int | None = None) -> None:
@@ -94,9 +96,12 @@ class _Skip:
 
     def __init__(self, community: Community, neighbours: Sequence[Community], person_id: int | None) -> None:
         """Note where the skip starts. Needs an application context."""
-        self.community, self.neighbours, self.stage = community, neighbours, community.stage
+        self.community = community
+        self.neighbours = neighbours
+        self.stage = community.stage
         start = phases.locate_community(self.stage.cast, community.now, person_id)
-        self.start, self.batch_id = start.phase, start.batch.id
+        self.start = start.phase
+        self.batch_id = start.batch.id
         proposal = start.proposal
         self.proposal_id = proposal.id if proposal and proposal.author_id in community.visitor_ids else None
         actor = people_queries.actor(person_id, community.now) if person_id else None
@@ -106,7 +111,8 @@ class _Skip:
 
     def run(self) -> None:
         """Alternate work and time until the next stop."""
-        stage, deadline = self.stage, self.community.now + LONGEST_SKIP
+        stage = self.stage
+        deadline = self.community.now + LONGEST_SKIP
         while stage.clock.at < deadline:
             for neighbour in self.neighbours:
                 self._run_tasks(neighbour, ROUTINE)
@@ -164,7 +170,8 @@ class _Skip:
     def _is_needed(self, planner: Planner, task: Task) -> bool:
         """Return whether the skip cannot go on without a task."""
         with self.stage.app.app_context():
-            position, proposal = self._locate(), proposal_queries.find(task.code)
+            position = self._locate()
+            proposal = proposal_queries.find(task.code)
             if proposal is None:  # a session or a batch, which delivery does not wait for
                 is_undecided = PHASES.index(position.phase) < PHASES.index("decided")
                 return is_undecided and planner is not project_tasks.plan_findings

@@ -70,7 +70,9 @@ def record_inspection(by: Actor, notice: Notice, hung: PostedCopy, down: bool, n
         _confirm_damage(by, notice, hung, pending_reports[0], now)
         return
     for report in pending_reports:
-        report.seen_by, report.seen_at, report.found = by.id, now, False
+        report.seen_by = by.id
+        report.seen_at = now
+        report.found = False
     audit_trail.write_audit_entry(
         by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=False
     )
@@ -81,10 +83,13 @@ def _confirm_damage(
 ) -> None:
     """Confirm the damage report `first_report`, close the other pending ones and publish that the copy is down."""
     for report in (*queries.list_pending_reports(posted_copy.report.id), first_report):
-        report.seen_by, report.seen_at, report.found = by.id, now, report is first_report
+        report.seen_by = by.id
+        report.seen_at = now
+        report.found = report is first_report
     db.session.add(first_report)
     db.session.flush()
-    board, since = posted_copy.report.board, first_report.told_at
+    board = posted_copy.report.board
+    since = first_report.told_at
     disclose(
         "notice.down",
         build_message(FOUND[first_report.what], notice=notice.code, board=board, since=since),

@@ -104,7 +104,8 @@ def confirm_correction(by: Actor, correction: Correction, now: datetime) -> None
     record = require_found(_find_record(correction), rules.OUTDATED)
     require(record.record_id == correction.record_id, rules.OUTDATED)
     require(by.id not in record.list_interested(), rules.SECOND_PERSON)
-    fields, values = _load_fields(record), {}
+    fields = _load_fields(record)
+    values = {}
     for name, (old, new) in json.loads(correction.changes).items():
         require(name in fields and encode_value(fields[name].value) == old, rules.OUTDATED)
         values[name] = decode_value(fields[name], new)
@@ -128,7 +129,10 @@ def decline_correction(by: Actor, correction: Correction, note: str, now: dateti
         require_second_person(by, correction, subject.path, now)
         message = build_message(DECLINED, code=correction.code, note=note)
         inbox.send_notification([correction.requested_by], message, f"/corrections/{correction.code}", now)
-    correction.decided_by, correction.decided_at, correction.changes, correction.reason = by.id, now, "{}", ""
+    correction.decided_by = by.id
+    correction.decided_at = now
+    correction.changes = "{}"
+    correction.reason = ""
     _write_audit_entry(by, "correction.decline", correction, now)
 
 
@@ -196,11 +200,14 @@ def _apply_correction(
     by: Actor, correction: Correction, record: Correctable, edit: Edit, assessment: Assessment, now: datetime
 ) -> None:
     """Publish a correction, change the record and then correct its copies."""
-    fields, copies = _load_fields(record), record.list_copies(edit)
+    fields = _load_fields(record)
+    copies = record.list_copies(edit)
     edit = replace(edit, values={**edit.values, **assessment.derived})
     entry = _disclose_correction(by, record, edit, assessment, now)
-    correction.accepted, correction.decided_by = True, by.id
-    correction.log_id, correction.log_index = entry.log_id, entry.index
+    correction.accepted = True
+    correction.decided_by = by.id
+    correction.log_id = entry.log_id
+    correction.log_index = entry.index
     if record.code == record.subject.code:
         record.subject.is_corrected = True
     db.session.flush()
@@ -208,7 +215,9 @@ def _apply_correction(
     db.session.flush()
     changes = json.loads(correction.changes)
     kept = {name: pair for name, pair in changes.items() if fields[name].type not in TEXT_TYPES}
-    correction.decided_at, correction.changes, correction.reason = now, json.dumps(kept), ""
+    correction.decided_at = now
+    correction.changes = json.dumps(kept)
+    correction.reason = ""
     db.session.flush()
     for copy, values in copies:
         copy_edit = replace(edit, values=values)
@@ -219,7 +228,9 @@ def _apply_correction(
 def _disclose_correction(
     by: Actor, record: Correctable, edit: Edit, assessment: Assessment, now: datetime
 ) -> LogEntry:
-    fields, superseded, vault = _load_fields(record), record.find_entry(), people_queries.vault()
+    fields = _load_fields(record)
+    superseded = record.find_entry()
+    vault = people_queries.vault()
     people = [edit.requester] if edit.is_clerical else [edit.requester, by]
     return disclose(
         rules.ENTRY_KIND,

@@ -21,7 +21,8 @@ _LOOK_ALIKES = (
     "己已巳 人入 土士 侯候 拨拔 设没 治冶 辨辩 籍藉 暑署 帐账 建键健 栏拦烂 椅倚 梯涕 灯订"  # zh only
 )
 _TOKEN = re.compile(r"[a-z]+|\w")
-_SHORTEST_WORD, _SIMILAR_SPELLING = 4, 0.75
+_SHORTEST_WORD = 4
+_SIMILAR_SPELLING = 0.75
 
 
 def list_figures(text: str) -> list[str]:
@@ -31,7 +32,8 @@ def list_figures(text: str) -> list[str]:
 
 def keeps_meaning(old: str, new: str, names: Collection[str] = ()) -> bool:
     """Return whether an edit leaves every figure, unit, negation, outcome and one of `names` as it was."""
-    old, new = unicodedata.normalize("NFKC", old), unicodedata.normalize("NFKC", new)
+    old = unicodedata.normalize("NFKC", old)
+    new = unicodedata.normalize("NFKC", new)
     terms = [unicodedata.normalize("NFKC", term) for term in (*names, *_DECISIVE_WORDS) if term]
     pattern = re.compile("|".join(map(re.escape, sorted(terms, key=len, reverse=True))))
     edited = "".join(removed + added for removed, added in _list_edits(old, new))

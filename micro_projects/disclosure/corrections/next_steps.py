@@ -44,7 +44,9 @@ def list_correction_steps(scope: Scope) -> list[NextStep]:
 
 
 def _build_step(scope: Scope, correction: Correction, title: str, cycle_id: int | None) -> NextStep:
-    code, place_id, roles = correction.code, correction.place_id, correction.confirming_roles
+    code = correction.code
+    place_id = correction.place_id
+    roles = correction.confirming_roles
     page = Link("notices.show_corrections", {"code": code, "_anchor": f"correction-{correction.number}"})
     check = partial(require_second_person, correction=correction, path=scope.paths[place_id], now=scope.now)
     return NextStep(

@@ -61,19 +61,22 @@ def show_corrections(code: str) -> Any:
 @allow("correction.request")
 def correct_record(code: str, kind: str, number: int) -> Any:
     """Show the correction form, or make or request the correction after a preview."""
-    records, by = queries.list_records(code), get_actor()
+    records = queries.list_records(code)
+    by = get_actor()
     record = require_found(queries.pick_record(records, kind, number), rules.NO_RECORD)
     require(by.holds(record.roles, record.subject.path), NOT_ALLOWED)
     if obstacle := record.find_obstacle():
         raise Refused(obstacle)
-    fields, is_draft = _list_inputs(record), record.is_own_draft(by)
+    fields = _list_inputs(record)
+    is_draft = record.is_own_draft(by)
     form = build_correction_form(fields, is_draft=is_draft)
 
     def save(at: datetime) -> str:
         current = queries.get_record(code, kind, number)  # as it is under the write lock
         require_unchanged(_compute_version(_list_inputs(current)))
         values = {field.name: _read_value(current, field, form[PREFIX + field.name], at) for field in fields}
-        reason, is_material = form.data.get("reason") or "", bool(form.data.get("is_material"))
+        reason = form.data.get("reason") or ""
+        is_material = bool(form.data.get("is_material"))
         correction = actions.request_correction(by, current, values, reason, at, is_material=is_material)
         if correction is None or not correction.accepted:
             changed = [field for field in fields if values[field.name] != field.value]
@@ -186,8 +189,10 @@ def _present_pending(correction: Correction, records: Sequence[Correctable]) -> 
 
 
 def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | None = None) -> str:
-    records, viewer = queries.list_records(code), get_actor_or_none()
-    waiting, history = queries.list_pending(code), queries.list_published(code)
+    records = queries.list_records(code)
+    viewer = get_actor_or_none()
+    waiting = queries.list_pending(code)
+    history = queries.list_published(code)
     if records and records[-1].subject.kind == "proposal":
         history += queries.list_published_in_notices(records[-1].subject)
     is_staff = records and may(

@@ -111,7 +111,8 @@ def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -
 
     `outages` are its preloaded outages not yet compensated, which avoid a query where possible.
     """
-    since, until = notice.posted_at, notice.ends_at
+    since = notice.posted_at
+    until = notice.ends_at
     lost = until and any(
         rules.outage_qualifies(outage.starts_at, outage.ends_at or now, since, until) for outage in outages
     )

@@ -83,7 +83,8 @@ def after_outage(
 
 def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar) -> int:
     """Return how many of a period's working days in calendar `counted_by` are holidays in the newer `calendar`."""
-    first, last = _to_local_date(posted_at, calendar), _to_local_date(_get_last_instant(ends_at), calendar)
+    first = _to_local_date(posted_at, calendar)
+    last = _to_local_date(_get_last_instant(ends_at), calendar)
     return sum(
         first < day <= last and counted_by.is_working_day(day) and not calendar.is_working_day(day)
         for day in {*counted_by.days, *calendar.days}

@@ -29,7 +29,8 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
     """
     permit(by, "uptime.beat", 0, "")
     clock = uptime_queries.heartbeat("clock")
-    scheduler_was_down, last_beat_at = _is_stale(clock, now), clock.seen_at if clock else now
+    scheduler_was_down = _is_stale(clock, now)
+    last_beat_at = clock.seen_at if clock else now
     _record_heartbeat("clock", now)
     pages = uptime_queries.heartbeat("pages")
     outage = uptime_queries.current_outage()
@@ -93,7 +94,8 @@ def _record_heartbeat(part: str, now: datetime) -> None:
 
 def _end_outage(outage: Outage, now: datetime) -> None:
     """Mark an outage as ended at `now` and publish it."""
-    outage.ends_at, outage.seconds = now, int((now - outage.starts_at).total_seconds())
+    outage.ends_at = now
+    outage.seconds = int((now - outage.starts_at).total_seconds())
     db.session.flush()
     root = uptime_queries.district()
     disclose(

@@ -15,8 +15,9 @@ from micro_projects.disclosure.extensions.uptime_models import Heartbeat, Outage
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 
-MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
-"""How many of each the uptime page lists."""
+# How many of each the uptime page lists.
+MOST_OUTAGES = 100
+MOST_EXTENSIONS = 50
 
 
 def heartbeat(part: str) -> Heartbeat | None:

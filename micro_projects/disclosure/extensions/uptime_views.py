@@ -18,7 +18,8 @@ from micro_projects.web.context import now
 @allow("uptime.read")
 def uptime() -> Any:
     """Show the outages, the notice extensions and how uptime is measured."""
-    total, outages = uptime_queries.total(), uptime_queries.outages()
+    total = uptime_queries.total()
+    outages = uptime_queries.outages()
     extensions = uptime_queries.extensions(uptime_queries.MOST_EXTENSIONS + 1)
     return render_template(
         "disclosure/uptime.html",

@@ -26,7 +26,8 @@ class Watch:
 
     def __init__(self, app: Flask, port: int) -> None:
         """Create an uptime probe for the web server listening on `port` on this host."""
-        self._app, self._port = app, port
+        self._app = app
+        self._port = port
         self._next = 0.0
 
     def look(self) -> None:

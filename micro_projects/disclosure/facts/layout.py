@@ -35,8 +35,9 @@ __all__ = ["PERIOD", "FactBlock", "FormattedFact", "Table", "block", "format_fac
 
 PERIOD = frozenset({"notice", "period"})
 """Fact keys about a notice's period, which the notice page shows separately."""
-LONG, BEGINNING = 300, 20
-"""In short mode, a list of more than `LONG` values is cut to its first `BEGINNING`."""
+# In short mode, a list of more than `LONG` values is cut to its first `BEGINNING`.
+LONG = 300
+BEGINNING = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +129,8 @@ def _find_generated_keys(facts: Mapping[str, Any]) -> set[str]:
     keys = {
         key for key in ("credit_code", "issuer") if key in facts and not get_official_code(str(facts[key]))
     }
-    invoice, payee = facts.get("invoice"), facts.get("contractor")
+    invoice = facts.get("invoice")
+    payee = facts.get("contractor")
     if isinstance(invoice, dict) and is_reimbursement(invoice.get("issuer")):
         keys.add("invoice")
     if "signed_on" in facts and isinstance(payee, dict) and is_reimbursement(payee.get("credit_code")):
@@ -164,7 +166,8 @@ def _get_versioned_proposal_code(facts: Mapping[str, Any]) -> str:
 
 def _build_calendar_table(facts: Mapping[str, Any]) -> Table | None:
     """Return a table of holidays and working weekends, or None if the facts do not describe a calendar."""
-    days, names = facts.get("days"), facts.get("names")
+    days = facts.get("days")
+    names = facts.get("names")
     if not isinstance(days, dict) or not isinstance(names, dict) or not all(map(DATE.fullmatch, days)):
         return None
     rows = [

@@ -111,7 +111,8 @@ def _store_ranks(draw: RandomDraw, result: DrawResult, start: int, end: int) -> 
 def _complete_draw(by: Actor, draw: RandomDraw, result: DrawResult, now: datetime) -> None:
     """Mark a fully ranked draw as complete, publish its order and emit `lot_drawn`."""
     outcome = result.draw
-    draw.seed, draw.drawn_at = outcome.seed, now
+    draw.seed = outcome.seed
+    draw.drawn_at = now
     subject = db.session.get_one(SubjectRow, draw.subject_id)
     writer.disclose(
         "lot.drawn",

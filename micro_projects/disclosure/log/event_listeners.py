@@ -67,7 +67,8 @@ def calendar_made(top: Place, now: datetime) -> None:
     """Publish the new working-day calendar in full, so that anyone can recompute every period."""
     if not has_log():
         return
-    years, days = place_queries.calendar_years(), place_queries.calendar_days()
+    years = place_queries.calendar_years()
+    days = place_queries.calendar_days()
     version, zone = place_queries.newest_edition()
     disclose(
         "calendar.version",

@@ -91,7 +91,8 @@ def posted(
     notice: Notice, people: Mapping[str, Iterable[int]], now: datetime, about: str | None = None
 ) -> None:
     """Notify people that a notice was posted. `people` maps each subject's title to the interested person ids."""
-    kind_name, url = build_message(KINDS[notice.kind].name), _build_notice_url(notice)
+    kind_name = build_message(KINDS[notice.kind].name)
+    url = _build_notice_url(notice)
     with batch_notifications():
         for title, persons in people.items():
             send_notification(

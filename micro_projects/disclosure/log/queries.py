@@ -173,7 +173,8 @@ def _is_notice_replaced() -> ColumnElement[bool]:
 
     Suspension notices (E7) on one project are independent: each is replaced only by its own correction.
     """
-    later, later_subject = get_alias(Notice, "replacing"), get_alias(NoticeSubject, "replacing")
+    later = get_alias(Notice, "replacing")
+    later_subject = get_alias(NoticeSubject, "replacing")
     entry = get_alias(LogEntry, "replacing")
     corrects = exists().where(
         entry.log_id == later.log_id, entry.index == later.log_index, entry.supersedes == Notice.log_index

@@ -56,7 +56,8 @@ def prepare(
     if not isinstance(codes, Population):
         codes = Population.of(members) if codes is None else Population(codes)
     require(codes, rules.NOBODY_TO_DRAW)
-    population, code = codes.hash, secrets.token_hex(6)
+    population = codes.hash
+    code = secrets.token_hex(6)
     ref = Subject(subject.kind, subject.id)
     writer.disclose(
         "lot.prepared",
@@ -120,12 +121,14 @@ def enter_number(by: Actor, lot: RandomDraw, number: str, now: datetime) -> bool
         audit_trail.write_audit_entry(by, "lot.enter_number", ref, now, lot=draw.code, number=number)
     if lot.first_entered_by is None or (lot.first_number != number and _can_replace_number(by, lot, now)):
         for draw in linked_draws:
-            draw.first_entered_by, draw.first_number = by.id, number
+            draw.first_entered_by = by.id
+            draw.first_number = number
         return False
     require(lot.first_entered_by != by.id, rules.SECOND_PERSON)
     require(lot.first_number == number, rules.NUMBER_DIFFERS, first=lot.first_number)
     for draw in linked_draws:
-        draw.number, draw.second_entered_by = number, by.id
+        draw.number = number
+        draw.second_entered_by = by.id
     db.session.flush()
     draw_completion.begin(by, linked_draws, now)
     return True

@@ -32,7 +32,9 @@ class WriteBatch:
 
     def __init__(self, log_id: int, size: int, stored: merkle.Read) -> None:
         """Create a buffer for appending to a public log of `size` entries; `stored` reads its saved Merkle nodes."""
-        self.log_id, self.size, self._stored = log_id, size, stored
+        self.log_id = log_id
+        self.size = size
+        self._stored = stored
         self.places: dict[int, str] = {}
         """A cache of area codes by id."""
         self.outages: dict[datetime, Outage | None] = {}
@@ -43,7 +45,8 @@ class WriteBatch:
 
     def put(self, entry: LogEntry, parts: Mapping[str, tuple[str, bytes, bytes]]) -> None:
         """Buffer `entry` at the next index. `parts` maps each name to (media type, salt, bytes)."""
-        entry.log_id, entry.index = self.log_id, self.size
+        entry.log_id = self.log_id
+        entry.index = self.size
         self.size += 1
         self._entries.append(vars(entry))
         for level, index, digest in merkle.appended(entry.index, entry.leaf, self._read):
@@ -74,5 +77,7 @@ class WriteBatch:
         nodes = [(self.log_id, level, index, digest) for (level, index), digest in self._nodes.items()]
         bulk.insert_rows(LogNode, "log_id level index hash", nodes)
         bulk.insert_rows(ContentPart, "log_id index name media salt body", self._parts)
-        self._entries, self._nodes, self._parts = [], {}, []
+        self._entries = []
+        self._nodes = {}
+        self._parts = []
         attributes.set_committed_value(db.session.get_one(Log, self.log_id), "size", self.size)

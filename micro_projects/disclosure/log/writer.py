@@ -253,7 +253,8 @@ def append(log: Log, entry: LogEntry) -> None:
     connection = db.session.connection()
     size: int = connection.execute(*_build_size_increment(log.id)).scalar_one()
     attributes.set_committed_value(log, "size", size)
-    entry.log_id, entry.index = log.id, size - 1
+    entry.log_id = log.id
+    entry.index = size - 1
     db.session.add(entry)
     db.session.flush()
     nodes = merkle.appended(entry.index, entry.leaf, reader(log.id))

@@ -35,7 +35,8 @@ def hide(cause: str, row: Base, place_id: int, now: datetime, *, held: bool = Fa
         db.session.add(mask)
     else:
         _restore_text(mask)
-    mask.placeholder, mask.at = rules.HELD if held else rules.HIDDEN, now
+    mask.placeholder = rules.HELD if held else rules.HIDDEN
+    mask.at = now
     _apply_mask(mask)
 
 
@@ -79,7 +80,9 @@ def lift(*causes: str) -> None:
     """Put back whatever is masked for these causes and for no other."""
     changed: dict[Record, datetime] = {}
     for mask in [mask for cause in causes for mask in queries.list_masks(cause)]:
-        record, tokens, at = queries.get_record(mask), set(mask.files.split()), mask.at
+        record = queries.get_record(mask)
+        tokens = set(mask.files.split())
+        at = mask.at
         _restore_text(mask)
         db.session.delete(mask)
         tokens -= queries.load_masked_tokens() | queries.load_redacted_tokens()
@@ -93,7 +96,8 @@ def lift(*causes: str) -> None:
 
 def _apply_mask(mask: Mask) -> None:
     db.session.flush()
-    record, fields = queries.get_record(mask), queries.list_covered_fields(mask)
+    record = queries.get_record(mask)
+    fields = queries.list_covered_fields(mask)
     if mask.phrases is None:
         files = copies.list_files(record)
         mask.files = " ".join(sorted({*mask.files.split(), *(file.token for file in files)}))

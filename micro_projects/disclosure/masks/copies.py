@@ -65,7 +65,8 @@ def read_written(record: Record) -> dict[Cell, str]:
 
 def list_files(record: Record) -> Sequence[File]:
     """Return the photos and documents uploaded with a record."""
-    name, row = record.table_name, record.load()
+    name = record.table_name
+    row = record.load()
     ids = [value for column, value in row.items() if column.endswith("file_id") and value]
     if name == "file":
         ids.append(row["id"])
@@ -124,7 +125,8 @@ def find_titled(codes: Collection[str]) -> dict[str, Record]:
 
 def iter_copy_rows(record: Record, place_id: int) -> Iterator[Rows]:
     """Yield the rows that may repeat a record's text."""
-    family, item = load_family(record), get_table("agenda_item").c
+    family = load_family(record)
+    item = get_table("agenda_item").c
     if family:
         yield from _iter_family_rows(family)
         rounds = _select("round_id", _match("round_project", "proposal_id", list(family)))
@@ -142,7 +144,8 @@ def iter_copy_rows(record: Record, place_id: int) -> Iterator[Rows]:
 
 
 def _iter_family_rows(family: dict[int, str]) -> Iterator[Rows]:
-    ids, codes = list(family), list(family.values())
+    ids = list(family)
+    codes = list(family.values())
     yield _match("proposal", "id", ids)
     yield _match("proposal_version", "proposal_id", ids)
     yield _match("merge_offer", "survivor_id", ids)
@@ -188,7 +191,8 @@ def _iter_message_rows(family: dict[int, str], place: Place) -> Iterator[Rows]:
 
 def read_copies(rows: Rows, needles: Collection[str]) -> dict[Cell, str]:
     """Return the text of those rows that contain one of the needles."""
-    table, columns = get_table(rows.table_name), user_text.COPIED[rows.table_name]
+    table = get_table(rows.table_name)
+    columns = user_text.COPIED[rows.table_name]
     starts = {needle[:20] for needle in needles}  # versions mostly share theirs, which keeps the query short
     found = or_(*(table.c[name].contains(start, autoescape=True) for name in columns for start in starts))
     return read_cells(rows.table_name, columns, rows.condition & found)

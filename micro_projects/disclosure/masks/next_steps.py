@@ -18,7 +18,8 @@ WAITING = N_("已隐藏，日志里还有原文")
 def list_mask_steps(scope: Scope) -> list[NextStep]:
     """Return a step for each hidden record whose signed copies nobody has dealt with."""
     query = select(Mask).where(Mask.pending_ground.is_not(None), Mask.place_id.in_(scope.place_ids))
-    roles, steps = get_roles("redaction.request"), []
+    roles = get_roles("redaction.request")
+    steps = []
     for mask in db.session.scalars(query):
         link = Link("notices.show_signed_copies", {"cause": mask.cause})
         title = _("公开日志里的原文")

@@ -49,7 +49,8 @@ def _find_redacted_texts(redaction: Redaction, entry: LogEntry) -> dict[Record, 
     for part in redaction_queries.parts(redaction.id):
         if not (part.name in _MIXED_PARTS or part.name.startswith("said-")):
             continue
-        body, owner = (part.body or b"").decode(), owners.get(part.name, "")
+        body = (part.body or b"").decode()
+        owner = owners.get(part.name, "")
         own = copies.find_titled([owner])
         for record in (own or copies.find_titled({*listed, *re.findall(r"[A-Z][A-Z0-9-]+", body)})).values():
             for column, text in queries.list_fields(record):

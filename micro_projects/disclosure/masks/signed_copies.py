@@ -46,7 +46,8 @@ def request_redaction(by: Actor, cause: str, ground: str, now: datetime) -> None
     if all(redaction and redaction.cause == cause for redaction in waiting):
         return
     mask, place = load_mask(cause)
-    was_pending, mask.pending_ground = mask.pending_ground, ground
+    was_pending = mask.pending_ground
+    mask.pending_ground = ground
     if ground in LEGAL_BASES and may(by, "redaction.request", place.id, place.path) and not all(waiting):
         file_requests(by, cause, *LEGAL_BASES[ground], now)
     if mask.pending_ground and not was_pending:

@@ -113,7 +113,8 @@ def _get_superseded_index(corrected: Notice | None) -> int | None:
 
 def _notify_interested(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
     """Tell each subject's authors, contractors and their relatives that it is on notice."""
-    titles, codes = inbox_queries.titles(subjects), queries.codes([subject.id for subject in subjects])
+    titles = inbox_queries.titles(subjects)
+    codes = queries.codes([subject.id for subject in subjects])
     with batch_notifications():
         for subject_id, people in interested_parties.find_by_subject(subjects).items():
             notifications.posted(notice, {titles[subject_id]: people}, now, about=codes[subject_id])
@@ -178,7 +179,8 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     is_waived = file_id is None and cycle_queries.by_id(notice.cycle_id).pack.posting_photo_optional
     require(photo_hash is not None or is_waived, printout_rules.NO_PHOTO)
     photo = {"photo": photo_hash.hex()} if photo_hash else {}
-    is_first, down_since = not extension_queries.reported(notice.id), board_queries.down_since(notice)
+    is_first = not extension_queries.reported(notice.id)
+    down_since = board_queries.down_since(notice)
     db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
     _disclose_and_audit(
         by, notice, "notice.posted", POSTED, now, board=board, **photo, sheet=sheet_hash.hex()

@@ -166,7 +166,8 @@ class Posting(Correctable):
         self.report.is_corrected = True
         self.report.board = edit.values.get("board", self.report.board)
         if "photo" in edit.values:
-            old_id, self.report.file_id = self.report.file_id, edit.values["photo"]
+            old_id = self.report.file_id
+            self.report.file_id = edit.values["photo"]
             # One photo of a board may also be the evidence for other notices.
             is_shared = db.session.scalar(select(PostingReport.id).filter_by(file_id=old_id).limit(1))
             replace_file(None if is_shared else old_id, edit.values["photo"])
@@ -213,7 +214,8 @@ def list_retitled_notices(
     """Return the notices that print a subject's `old` title, each with the texts that have the `new` one."""
     copies: list[tuple[Correctable, Mapping[str, Any]]] = []
     for notice in log_queries.of_subject(subject.id):
-        record, values = _build_notice_text(notice), {}
+        record = _build_notice_text(notice)
+        values = {}
         for field in record.list_fields():
             if field.name == SUMMARY:
                 text = field.value.replace(f"“{old}”", f"“{new}”").replace(

@@ -29,7 +29,8 @@ def _select_correction_chain(log_id: int, index: int) -> Executable:
     """Build a recursive query that follows `supersedes` back to the original entry, then forward to all
     corrections.
     """
-    entries, in_log = select(LogEntry.index, LogEntry.supersedes), LogEntry.log_id == log_id
+    entries = select(LogEntry.index, LogEntry.supersedes)
+    in_log = LogEntry.log_id == log_id
     start = entries.where(in_log, LogEntry.index == index).cte("earlier", recursive=True)
     earlier = start.union(entries.where(in_log, LogEntry.index == start.c.supersedes))
     first = select(earlier.c.index, earlier.c.supersedes).cte("chain", recursive=True)
@@ -56,11 +57,13 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
     text, then each fact. Redacted content is skipped.
     """
     differences = []
-    before, after = _get_summary_text(old), _get_summary_text(new)
+    before = _get_summary_text(old)
+    after = _get_summary_text(new)
     if before is not None and after is not None and before != after:
         differences.append(Change("", word_diff.changes(before, after)))
     facts = page_queries.facts_of(new)
-    old_lines, new_lines = _flatten_facts(page_queries.facts_of(old), kind), _flatten_facts(facts, kind)
+    old_lines = _flatten_facts(page_queries.facts_of(old), kind)
+    new_lines = _flatten_facts(facts, kind)
     # A supplement lists only what changed, so facts that it omits are not deletions.
     removed_labels = (
         []
@@ -68,7 +71,8 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
         else [label for label in old_lines if label not in new_lines]
     )
     for label in [*new_lines, *removed_labels]:
-        old_text, new_text = old_lines.get(label, ""), new_lines.get(label, "")
+        old_text = old_lines.get(label, "")
+        new_text = new_lines.get(label, "")
         if old_text != new_text:
             differences.append(Change(label, word_diff.changes(old_text, new_text)))
     return differences

@@ -154,7 +154,8 @@ def _summarize_items(kind: str, facts: _Facts, items: Sequence[Item]) -> str:
 
 def _summarize_facts(kind: str, facts: _Facts) -> str:
     """Return the headline of any other notice, or nothing if the facts for it are missing."""
-    contractor, headline = _read_text(facts.get("contractor") or {}, "name"), ""
+    contractor = _read_text(facts.get("contractor") or {}, "name")
+    headline = ""
     match kind, facts:
         case "C1", {"pack": dict()}:
             headline = _("本批的资金、规则和日程已经公布")

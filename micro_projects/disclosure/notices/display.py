@@ -110,7 +110,8 @@ def content(kind: str, facts: Mapping[str, Any]) -> FactBlock:
     payee = facts.get("contractor")
     if isinstance(payee, dict) and is_reimbursement(payee.get("credit_code")):
         # The log files a reimbursed worker under the contractor's key, with an internal code.
-        facts, without = {**facts, "claimant": payee.get("name")}, without | {"contractor"}
+        facts = {**facts, "claimant": payee.get("name")}
+        without = without | {"contractor"}
     return fact_layout.block(
         fact_layout.with_titles(facts),
         without=without | {"pack", "correctors"},

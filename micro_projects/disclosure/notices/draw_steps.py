@@ -39,7 +39,8 @@ def list_draw_steps(scope: Scope) -> list[NextStep]:
         groups[number if draw.purpose in random_draws.TOGETHER else draw.id].append((draw, subject))
     steps = []
     for group in groups.values():
-        draw, subjects = group[0][0], [subject for _draw, subject in group]
+        draw = group[0][0]
+        subjects = [subject for _draw, subject in group]
         titles = [links[subject.id].title if subject.id in links else subject.code for subject in subjects]
         record = OpenRecord(
             "draw",

@@ -59,20 +59,22 @@ def _paginate_entrants(
 
     Offsets are stable because the entrants are fixed.
     """
-    offset, matching = (
-        paging.after_id(),
-        [entrant for entrant in codes if entrant[0].lower().startswith(prefix)],
-    )
+    offset = paging.after_id()
+    matching = [entrant for entrant in codes if entrant[0].lower().startswith(prefix)]
     return paging.page(matching[offset : offset + SHOWN + 1], lambda _: offset + SHOWN, SHOWN)
 
 
 def _render_draw_page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     """Render a random draw's page with its number form and any error."""
-    page, at = page_queries.load_draw_page(code), now()
-    draw_row, codes, by = page.lot, page_queries.draw_codes(page.lot.id), get_actor_or_none()
+    page = page_queries.load_draw_page(code)
+    at = now()
+    draw_row = page.lot
+    codes = page_queries.draw_codes(page.lot.id)
+    by = get_actor_or_none()
     drawn_codes = [entrant_code for entrant_code, rank in codes if rank is not None]
     log_entries = page_queries.draw_log_entries(draw_row)
-    prefix, reproduced = _get_search_prefix(), None
+    prefix = _get_search_prefix()
+    reproduced = None
     is_pending = draw_row.second_entered_by is None
     needless = is_pending and not task_queries.is_wanted(draw_row)
     if draw_row.number is not None and draw_row.seed is not None:

@@ -33,7 +33,8 @@ REPLACE = N_("公示%(code)s截止时间顺延了：换贴新的，旧的揭下"
 CHECK_BOX = N_("核对公示%(code)s的意见箱")
 RUNS = N_("等公示期满；居民可以提出异议")
 TAKES_EFFECT = N_("等公示生效；有异议的，先办结异议")
-RUNNING, ENDED = N_("公示中"), N_("公示期满，还没有生效")
+RUNNING = N_("公示中")
+ENDED = N_("公示期满，还没有生效")
 
 
 def list_notice_steps(scope: Scope) -> list[NextStep]:
@@ -75,7 +76,8 @@ def _build_record(
 
 
 def _list_steps_of(notice: Notice, record: OpenRecord, chore: str | None, scope: Scope) -> Iterator[NextStep]:
-    roles, facts = get_roles("notice.report_posted"), {"code": notice.code}
+    roles = get_roles("notice.report_posted")
+    facts = {"code": notice.code}
     build_step = partial(NextStep, facts=facts, roles=roles, people=scope.find_people(roles, notice.place_id))
     posting_form = Link("notices.report_form", facts)
     if chore == "post":

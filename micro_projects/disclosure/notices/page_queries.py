@@ -360,7 +360,8 @@ def load_draw_page(code: str) -> DrawPage:
 @built_once
 def _select_draw_page(code: str) -> Select[RandomDraw, Place, str, str, str]:
     """Build the query for a draw with its area, the two people who entered its number, and its objection."""
-    first, second = get_alias(Person, "first"), get_alias(Person, "second")
+    first = get_alias(Person, "first")
+    second = get_alias(Person, "second")
     return (
         select(RandomDraw, Place, first.public_name, second.public_name, Objection.code)
         .join(Place, Place.id == RandomDraw.place_id)

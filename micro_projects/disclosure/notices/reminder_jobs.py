@@ -17,7 +17,10 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job, require_due
 
-END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.remind_box", "objection.remind"
+END = "notice.remind_end"
+SHEET = "notice.remind_sheet"
+BOX = "notice.remind_box"
+CLOCK = "objection.remind"
 
 
 def _filter_unsent(job: str, due_times: Mapping[str, datetime]) -> Iterator[Due]:

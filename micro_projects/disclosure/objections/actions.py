@@ -205,7 +205,8 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     behalf = _require_objector_or_helper(by, "objection.appeal", objection, notice)
     in_time = objection.due_at is not None and now < objection.due_at
     if not in_time and objection.state == "rejected":
-        since, days = objection.state_since, handler_assignment.ruleset_of(notice).appeal_days
+        since = objection.state_since
+        days = handler_assignment.ruleset_of(notice).appeal_days
         outage_deadlines.require_none_owed(since, place_queries.due_after(since, days), now)
     require(in_time, rules.APPEAL_LATE)
     audit_trail.apply_transition(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)

@@ -54,10 +54,8 @@ def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool
 
 def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int]:
     """Return those of `people` who acted on these objections' subjects or decided one at an earlier level."""
-    ids, subject_ids = (
-        [objection.id for objection in objections],
-        [objection.subject_id for objection in objections],
-    )
+    ids = [objection.id for objection in objections]
+    subject_ids = [objection.subject_id for objection in objections]
     statement = _select_took_part(
         objections[0].notice_id, ids, subject_ids, list(people), whole=None in subject_ids
     )
@@ -95,7 +93,8 @@ def has_conflict(person_id: int) -> ColumnElement[bool]:
     This means an interest in its subject or, unless a panel has it, being the handler and having acted on the
     subject.
     """
-    subject_id, is_procedural = NoticeSubject.subject_id, Objection.subject_id.is_(None)
+    subject_id = NoticeSubject.subject_id
+    is_procedural = Objection.subject_id.is_(None)
     interests = [
         disclosure_hookspecs.select_has_interest(kind, person_id, subject_id)
         for kind in disclosure_hookspecs.select_has_interest.kinds()
@@ -178,7 +177,8 @@ def effective_release_time() -> ColumnElement[datetime | None]:
     """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
     (`NoticeSubject`); NULL if neither has.
     """
-    later, later_subject = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
+    later = get_alias(Notice, "later")
+    later_subject = get_alias(NoticeSubject, "of_later")
     later_release = (
         select(func.min(later_subject.released_at))
         .join(later, later.id == later_subject.notice_id)

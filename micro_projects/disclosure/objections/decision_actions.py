@@ -136,7 +136,9 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
     panel = queries.panel(objection)
     own_seat = next(seat for seat in panel if seat.person_id == by.id)
     require(own_seat.voted_at is None, rules.VOTED)
-    own_seat.outcome, own_seat.answer, own_seat.voted_at = outcome, answer, now
+    own_seat.outcome = outcome
+    own_seat.answer = answer
+    own_seat.voted_at = now
     db.session.flush()
     audit_trail.write_audit_entry(
         by, "objection.vote", Subject("objection", objection.id), now, outcome=outcome
@@ -171,8 +173,11 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     permit(by, "objection.escalate", notice.place_id, notice.path)
     late = objection.state in ("received", "acknowledged") and objection.due_at is not None
     require(late and objection.due_at is not None and objection.due_at <= now, rules.NOT_DUE)
-    office, handler, due = objection.office, objection.handler_id, objection.due_at
-    objection.missed_at, objection.missed_level = objection.missed_at or due, objection.level
+    office = objection.office
+    handler = objection.handler_id
+    due = objection.due_at
+    objection.missed_at = objection.missed_at or due
+    objection.missed_level = objection.level
     was_assigned = handler is not None or office == "panel"  # otherwise no handler could be found earlier
     assignment = handler_assignment.find(
         objection, notice, now, office if was_assigned else "", {handler} if handler else set()
@@ -190,7 +195,8 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
         by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office
     )
     if msgid == OVERDUE[office]:
-        msgid, due = notifications.ESCALATED, objection.due_at
+        msgid = notifications.ESCALATED
+        due = objection.due_at
     notifications.notify_about_objection(
         [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
     )
@@ -201,7 +207,8 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
 
     It goes to a colleague, or else to the next authority, and is not recorded as overdue.
     """
-    notice, handler = queries.notice_of(objection), objection.handler_id
+    notice = queries.notice_of(objection)
+    handler = objection.handler_id
     permit(by, "objection.escalate", notice.place_id, notice.path)
     is_undecided = objection.state in ("received", "acknowledged")
     has_left = handler_assignment.list_with_departed_handler(now, Objection.id == objection.id)
@@ -220,8 +227,10 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     )
     to_others, to_nobody = (LEFT, NO_SUCCESSOR) if has_left else (STOOD_ASIDE, NOBODY_LEFT)
     if has_left and not leave_queries.find_available([handler], now):
-        to_others, to_nobody = AWAY, NO_STAND_IN
-    msgid, due = to_others if assignment.handler or assignment.members else to_nobody, objection.due_at
+        to_others = AWAY
+        to_nobody = NO_STAND_IN
+    msgid = to_others if assignment.handler or assignment.members else to_nobody
+    due = objection.due_at
     handler_assignment.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
     notifications.notify_about_objection(
         [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
@@ -350,7 +359,8 @@ def _store_decisions(
     by: Actor, objections: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
 ) -> None:
     """Store the decision on objections at the same level, with the state transition and any appeal deadline."""
-    level, rejected = objections[0].level, outcome == rules.REJECTED
+    level = objections[0].level
+    rejected = outcome == rules.REJECTED
     act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
     due = (
         place_queries.due_after(now, handler_assignment.ruleset_of(notice).appeal_days)
@@ -368,7 +378,8 @@ def _announce_decision(
     objection: Objection, notice: Notice, subject: handler_assignment.ObjectionSubject, now: datetime
 ) -> None:
     """Publish the reply to an objection and notify the objector and the interested people."""
-    final, rejected = objection.state == "settled", objection.outcome == rules.REJECTED
+    final = objection.state == "settled"
+    rejected = objection.outcome == rules.REJECTED
     msgid = FINAL if final else DECIDED[objection.outcome or ""]
     handler_assignment.disclose_step(
         objection,

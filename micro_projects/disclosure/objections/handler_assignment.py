@@ -260,7 +260,8 @@ def _prepare_panel(
     draw = random_draws.prepare(
         by, "panel", subject_row(objection, notice), candidate_ids, source, draw_at, now
     )
-    objection.office, objection.panel_lot_id = "panel", draw.id
+    objection.office = "panel"
+    objection.panel_lot_id = draw.id
     db.session.flush()
 
 

@@ -77,7 +77,8 @@ def decide_together(code: str) -> Any:
     form.outcome.choices = outcomes(queries.find(code).notice.kind)
     if not form.validate():
         return _render_bulk_page(code, form), 422
-    outcome, answer = form.outcome.data, form.answer.data
+    outcome = form.outcome.data
+    answer = form.answer.data
     return _apply_to_selected(
         code,
         form,
@@ -150,7 +151,8 @@ def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = N
 def slip(code: str) -> Any:
     """Show a printable receipt for an objection to the objector, or to a worker assisting them."""
     case = queries.find(code)
-    by, objection = get_actor(), case.objection
+    by = get_actor()
+    objection = case.objection
     is_helper = objection.channel != "web" and may(
         by, "objection.enter", case.notice.place_id, case.notice.path
     )

@@ -121,7 +121,8 @@ def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str
 
     Objections to this notice and to earlier ones of the same kind and owner are considered.
     """
-    corrected, first = get_alias(Notice, "corrected"), get_alias(Notice, "first")
+    corrected = get_alias(Notice, "corrected")
+    first = get_alias(Notice, "first")
     query = (
         select(_redact_answer(Objection.answer, Objection.decided_at))
         .select_from(Objection)

@@ -52,7 +52,8 @@ ONLY_ONE = 3
 @allow("objection.file")
 def object_form(code: str) -> Any:
     """Show the form for objecting to a notice."""
-    notice, form = queries.notice(code), ObjectionForm()
+    notice = queries.notice(code)
+    form = ObjectionForm()
     offer_subjects(form, notice)
     if len(form.about.choices) == ONLY_ONE:
         form.about.data = form.about.choices[-1].value
@@ -101,7 +102,9 @@ def enter_post(code: str) -> Any:
     if not valid:
         return _render_objection_form(notice, form), 422
     box_on = form.box_on.data if form.channel.data == "letter" else None
-    content, name, phone = read_objection(form, notice), form.name.data or "", form.phone.data or ""
+    content = read_objection(form, notice)
+    name = form.name.data or ""
+    phone = form.phone.data or ""
     resident = helped(form.resident.data)
     person = resident.entry.person_id if resident else None
 
@@ -185,7 +188,8 @@ def objection(code: str) -> Any:
 
 def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any:
     """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
-    objection_row, by = case.objection, get_actor_or_none()
+    objection_row = case.objection
+    by = get_actor_or_none()
     panel = objection_queries.panel(objection_row) if objection_row.panel_lot_id else []
     seat = next((member for member in panel if by and member.person_id == by.person_id), None)
     handles = objection_row.state in ("received", "acknowledged") and _is_handler(
@@ -327,7 +331,8 @@ def _handle_decision_form(
     """Handle an objection's decision form by passing its outcome and reply to `step` in the transaction `within`;
     redirect to the objection or show the errors.
     """
-    case, form = objection_queries.find(code), DecisionForm()
+    case = objection_queries.find(code)
+    form = DecisionForm()
     form.outcome.choices = outcomes(case.notice.kind)
 
     def apply_decision(at: datetime) -> None:
@@ -352,7 +357,8 @@ def _handle_decision_form(
 @allow("objection.appeal")
 def appeal(code: str) -> Any:
     """Appeal a rejected objection to the next level."""
-    case, form = objection_queries.find(code), Appeal()
+    case = objection_queries.find(code)
+    form = Appeal()
 
     def file_appeal(at: datetime) -> None:
         """File the submitted appeal against the objection's rejection, unless its level changed since the page was

@@ -54,7 +54,8 @@ def file(place: Place, year: Slug, name: str) -> File:
 
 def sizes(place: Place, year: Slug, state: LogVersion | None = None) -> dict[str, int]:
     """Return the size in bytes of each of a cycle's data files, by name. Pass `state` if it is already loaded."""
-    key, place_ref = _build_cache_key(place, state or queries.state(place, year)), _UnkeyedPlace(place)
+    key = _build_cache_key(place, state or queries.state(place, year))
+    place_ref = _UnkeyedPlace(place)
     files = {
         name: _generate_file(key, place_ref, name)
         for name in export.names(_load_cycle_dataset(key, place_ref))
@@ -119,10 +120,8 @@ def feed(place: Place, name: str) -> File:
 def meeting(place: Place, code: str) -> File:
     """Return the cached iCalendar file of a session or forum. Raises `Refused` (404) if it was never announced."""
     base: str = current_app.extensions["settings"].base_url
-    key, place_ref = (
-        (str(db.engine.url), base, place.code, queries.place_state(place.path)),
-        _UnkeyedPlace(place),
-    )
+    key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
+    place_ref = _UnkeyedPlace(place)
     data = _load_place_dataset(key, place_ref)
     require_found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE

@@ -38,10 +38,8 @@ Json = dict[str, Any]
 
 def catalog() -> tuple[bytes, datetime | None]:
     """Return the DCAT catalogue as JSON-LD and the time of its newest log entry, in three queries."""
-    district, communities = (
-        require_found(place_queries.district(), NO_FILE),
-        {place.id: place for place in place_queries.communities()},
-    )
+    district = require_found(place_queries.district(), NO_FILE)
+    communities = {place.id: place for place in place_queries.communities()}
     states = {key: state for key, state in queries.states(parts=False).items() if key[0] in communities}
     newest = max((state.newest for state in states.values() if state.newest), default=None)
     catalog_url = _build_absolute_url("open_data.catalog")
@@ -107,7 +105,8 @@ def _build_district_dataset(catalog_url: str, newest: datetime | None) -> Json:
 
 def _build_contractors_dataset(catalog_url: str) -> Json:
     """Return the DCAT dataset entry for the district-wide table of payments per contractor."""
-    table, base = TABLES["firms"], catalog_url.rpartition("/")[0]
+    table = TABLES["firms"]
+    base = catalog_url.rpartition("/")[0]
     return {
         "@id": f"{base}/firms",
         "@type": "dcat:Dataset",

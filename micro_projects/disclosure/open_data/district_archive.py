@@ -32,7 +32,8 @@ WHOSE = (
 """The leading columns of every table, which identify the community and cycle."""
 BATCH = Column("batch", "integer", "批次", "The batch within the year", "")
 """Comes last, so that the other columns keep their positions."""
-IN_MEMORY, PIECE = 2**18, 2**16
+IN_MEMORY = 2**18
+PIECE = 2**16
 
 
 class Cycle(NamedTuple):
@@ -98,7 +99,9 @@ class _OcdsPackageWriter:
 
     def __init__(self, growing: StreamingZip, district: Place, newest: datetime) -> None:
         """Prepare to write a district's OCDS release package, dated `newest`, into the streamed ZIP `growing`."""
-        self._growing, self._district, self._newest = growing, district, newest
+        self._growing = growing
+        self._district = district
+        self._newest = newest
         self._file: IO[bytes] | None = None
 
     def add(self, data: Dataset) -> None:

@@ -38,10 +38,12 @@ def notice(
 
     With its latest `correction`, the sheet has the corrected text and that entry's QR code.
     """
-    notice_row, place = posted.notice, posted.place
+    notice_row = posted.notice
+    place = posted.place
     parts = page_queries.parts(posted.entry)
     facts = page_queries.facts_of(parts)
-    summary, proved = notice_display.sentence(posted.entry), correction or posted
+    summary = notice_display.sentence(posted.entry)
+    proved = correction or posted
     if correction:
         summary, facts = current_text.read_notice(notice_row, posted.entry, facts)
     content = _build_notice_content(posted, facts)

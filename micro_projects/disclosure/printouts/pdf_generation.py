@@ -52,7 +52,8 @@ def make_due(app: Flask) -> int:
         if (
             newest_extension != progress.longer
         ):  # a period was extended, so the printed deadline is out of date
-            progress.done, progress.longer = 0, newest_extension
+            progress.done = 0
+            progress.longer = newest_extension
         if newest == progress.done:
             return 0
         missing = printout_queries.incomplete(progress.done, now())

@@ -91,10 +91,8 @@ def _store_request(
     require(names, rules.NO_PARTS)
     require(queries.waiting(entry.log_id, entry.index) is None, rules.ASKED_ALREADY)
     content = queries.content(entry.log_id, entry.index)
-    tokens, parts = (
-        rules.tokens(names),
-        sorted({requested for requested in names if not requested.startswith(rules.FILE)}),
-    )
+    tokens = rules.tokens(names)
+    parts = sorted({requested for requested in names if not requested.startswith(rules.FILE)})
     require(
         all(requested in content and content[requested].body is not None for requested in parts),
         rules.NOT_THERE,
@@ -166,7 +164,8 @@ def _confirm_request(by: Actor, row: Redaction, log: Log, now: datetime) -> LogE
     require(mask_queries.load_redacted_tokens().isdisjoint(row.files.split()), rules.FILE_WITHHELD)
     roles = queries.offices_of(by, row.path)
     row.confirmed_office = next(role for role in rules.OFFICES if role in roles and role != row.office)
-    row.confirmed_by, row.confirmed_at = by.id, now
+    row.confirmed_by = by.id
+    row.confirmed_at = now
     until = place_queries.due_after(now, rules.APPEAL_DAYS)
     row.appeal_until = row.due_at = until
     audit_trail.apply_transition(row, rules.MACHINE, "confirm", by=by, at=now, code=row.code)
@@ -183,7 +182,8 @@ def hide(row: Redaction) -> None:
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
         part = content[sealed.name]
-        sealed.salt, sealed.body = part.salt, part.body
+        sealed.salt = part.salt
+        sealed.body = part.body
         part.salt = part.body = None
         db.session.flush()
         if sealed.name == TEXT:
@@ -304,7 +304,9 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
 def _decide_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
     permit(by, "redaction.decide_appeal", row.place_id, row.path)
     for open_appeal in queries.open_appeals(row.id):
-        open_appeal.decided_by, open_appeal.decided_at, open_appeal.upheld = by.id, now, upheld
+        open_appeal.decided_by = by.id
+        open_appeal.decided_at = now
+        open_appeal.upheld = upheld
     audit_trail.write_audit_entry(
         by, "redaction.decide_appeal", _get_audit_subject(row), now, code=row.code, upheld=upheld
     )
@@ -324,7 +326,8 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     for sealed in queries.parts(row.id):
         if sealed.name == TEXT:
             _set_message_arguments(row, sealed.sentence_facts)
-        content[sealed.name].salt, content[sealed.name].body = sealed.salt, sealed.body
+        content[sealed.name].salt = sealed.salt
+        content[sealed.name].body = sealed.body
     for file in queries.files(row):
         if file.token not in mask_queries.load_masked_tokens():
             file_actions.unseal(file)

@@ -185,10 +185,8 @@ def reapply(line: Line, now: datetime) -> None:
             )
         row = _recreate_redaction(line, entry, now)
     row.again_at = now
-    row.confirmed_office, row.confirmed_by = (
-        line["confirmed_office"],
-        _keep_if_person_exists(line["confirmed_by"]),
-    )
+    row.confirmed_by = _keep_if_person_exists(line["confirmed_by"])
+    row.confirmed_office = line["confirmed_office"]
     row.confirmed_at, row.appeal_until, row.due_at = (
         _parse_timestamp(line[name]) for name in ("confirmed_at", "appeal_until", "due_at")
     )

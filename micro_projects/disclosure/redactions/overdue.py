@@ -93,7 +93,8 @@ def publish_overdue(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
     permit(by, "redaction.escalate", row.place_id, row.path)
     due = due_of(appeal)
     require(appeal.decided_at is None and due <= now, rules.NOT_LATE)
-    offices, people = tuple(rules.OFFICES), deciders(row, now)
+    offices = tuple(rules.OFFICES)
+    people = deciders(row, now)
     disclose(
         "redaction.appeal_overdue",
         build_message(LATE if people else NOBODY, code=row.code, due=due),

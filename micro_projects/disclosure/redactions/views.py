@@ -58,7 +58,8 @@ def _render_redaction_page(
 ) -> str:
     """Render a redaction's page, including the sealed content if `sealed`. Only officers see unconfirmed requests."""
     case = queries.case(code)
-    row, actor = case.redaction, get_actor_or_none()
+    row = case.redaction
+    actor = get_actor_or_none()
     is_officer = may(actor, "redaction.confirm", row.place_id, row.path)
     require(is_officer or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
     appeals = queries.appeals(row.id)

@@ -94,7 +94,8 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
         not queries.registered_witnesses() or queries.cosigned_size(log.id) > new.from_size,
         refusals.KEY_NOT_WITNESSED,
     )
-    old.until_size, old.until_at = _get_log_size(log), now
+    old.until_size = _get_log_size(log)
+    old.until_at = now
     facts = {"log": log.code, "key": old.number, "signed_size": old.until_size}
     message = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
     _publish_entry("log.key_ended", message, facts, place, now)
@@ -178,7 +179,8 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """
     place = _require_district()
     permit(by, "log.succeed", place.id, place.path)
-    current_size, signed_size = _get_log_size(log), last.size if last else 0
+    current_size = _get_log_size(log)
+    signed_size = last.size if last else 0
     end_alarms(by, log.id, now)
     successor = begin_log(_choose_successor_code(log), host, now)
     lost = why == "restored" and signed_size > current_size

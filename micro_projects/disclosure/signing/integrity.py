@@ -56,7 +56,8 @@ def _recompute_roots(log: Log) -> Iterator[tuple[int, bytes]]:
     peaks: list[tuple[int, bytes]] = []
     size = next(sizes, None)
     for index, entry in enumerate(queries.entry_bytes(log.id, 0, log.size), 1):
-        level, digest = 0, merkle.leaf_hash(entry)
+        level = 0
+        digest = merkle.leaf_hash(entry)
         while peaks and peaks[-1][0] == level:
             digest = merkle.node_hash(peaks.pop()[1], digest)
             level += 1

@@ -20,9 +20,11 @@ def within(log: Log, size: int) -> list[dict[str, Any]]:
 
     Each has the announcing entry, the first checkpoint covering it, that checkpoint's keys and an inclusion proof.
     """
-    all_keys, proofs = queries.keys(log.id), []
+    all_keys = queries.keys(log.id)
+    proofs = []
     for index in (key.from_size for key in all_keys[1:] if key.from_size < size):
-        head, entry = queries.covering(log.id, index), db.session.get_one(LogEntry, (log.id, index))
+        head = queries.covering(log.id, index)
+        entry = db.session.get_one(LogEntry, (log.id, index))
         assert head is not None
         proof = page_queries.with_nodes(log.id, partial(merkle.inclusion_proof, index, head.size))
         proofs.append(

@@ -43,7 +43,8 @@ def find_refusal_reason(head: LogStatus, folder: Path) -> str:
 
 def _load_opening_facts(log_id: int) -> dict[str, Any]:
     """Return the facts of a log's opening `log.begun` entry, or an empty dict if it has none."""
-    entry, part = db.session.get(LogEntry, (log_id, 0)), db.session.get(ContentPart, (log_id, 0, "facts"))
+    entry = db.session.get(LogEntry, (log_id, 0))
+    part = db.session.get(ContentPart, (log_id, 0, "facts"))
     if entry is None or entry.kind != "log.begun" or part is None or part.body is None:
         return {}
     facts: dict[str, Any] = json.loads(part.body)

@@ -38,7 +38,8 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
     def __init__(self, what: str, why: str) -> None:
         """Record the signer's refusal to sign a log checkpoint: `what` is the alarm code, `why` the explanation."""
         super().__init__(f"{what}: {why}")
-        self.what, self.why = what, why
+        self.what = what
+        self.why = why
 
 
 class SavedCheckpoint(NamedTuple):

@@ -105,7 +105,8 @@ def tile(log: str, where: str) -> Any:
 def inclusion(log: str) -> Any:
     """Serve an inclusion proof (RFC 9162 §2.1.3) for `?index=`, as hex hashes with the nearest sibling first."""
     row = queries.signed(log)
-    index, size = _get_int_param("index"), _get_int_param("size", row.size)
+    index = _get_int_param("index")
+    size = _get_int_param("size", row.size)
     require(0 <= index < size <= row.size, rules.NO_PROOF)
     proof, root, leaf = page_queries.with_nodes(
         row.log.id,
@@ -121,7 +122,8 @@ def inclusion(log: str) -> Any:
 def consistency(log: str) -> Any:
     """Serve a consistency proof (RFC 9162 §2.1.4) between the log sizes `?from=` and `?to=`."""
     row = queries.signed(log)
-    old, new = _get_int_param("from"), _get_int_param("to", row.size)
+    old = _get_int_param("from")
+    new = _get_int_param("to", row.size)
     require(0 <= old <= new <= row.size, rules.NO_PROOF)
     proof, old_root, new_root = page_queries.with_nodes(
         row.log.id,

@@ -86,7 +86,8 @@ def one_log(log: str) -> Any:
 @allow("disclosure.read")
 def log_entries(log: str) -> Any:
     """Show a log's entries, newest first, optionally filtered by kind and community."""
-    row, communities = page_queries.log(log), place_queries.communities()
+    row = page_queries.log(log)
+    communities = place_queries.communities()
     kind = paging.after("kind") if paging.after("kind") in disclosure_kinds else ""
     place = next((community for community in communities if community.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None

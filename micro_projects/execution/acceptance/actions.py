@@ -112,7 +112,8 @@ def request_acceptance(
 
 def _add_acceptance(project: Project, acceptance: Acceptance, now: datetime) -> None:
     """Store a new acceptance as the project's next one."""
-    acceptance.project_id, acceptance.requested_at = project.id, now
+    acceptance.project_id = project.id
+    acceptance.requested_at = now
     acceptance.number = queries.next_number(Acceptance, project.id)
     db.session.add(acceptance)
     db.session.flush()
@@ -157,9 +158,12 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     requested_at = queries.get_first_acceptance_request_time(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (requested_at, now))
     require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
-    acceptance.confirmed_by, acceptance.confirmed_at = by.id, now
-    acceptance.maintainer, acceptance.signed_by = hand_over.maintainer, hand_over.signed_by
-    acceptance.signed_on, acceptance.in_use_on = hand_over.signed_on, hand_over.in_use_on
+    acceptance.confirmed_by = by.id
+    acceptance.confirmed_at = now
+    acceptance.maintainer = hand_over.maintainer
+    acceptance.signed_by = hand_over.signed_by
+    acceptance.signed_on = hand_over.signed_on
+    acceptance.in_use_on = hand_over.in_use_on
     project.in_use_on = hand_over.in_use_on
     if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
         project.retention_until = rules.add_months(hand_over.in_use_on, get_ruleset(project).retention_months)
@@ -213,7 +217,8 @@ def _post_acceptance_notice(
     `corrects` is the earlier notice that this one corrects, if any.
     """
     assert acceptance.in_use_on is not None
-    message, items = _describe_acceptance(project, acceptance), queries.check_items(acceptance.id)
+    message = _describe_acceptance(project, acceptance)
+    items = queries.check_items(acceptance.id)
     reasons = find_skip_reasons(items)
     facts = {
         **({"reason": mark_user_text(reason)} if reason else {}),

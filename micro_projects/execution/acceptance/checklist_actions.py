@@ -242,7 +242,8 @@ def _advance_acceptance(
         return
     if project.purchase and (milestone := queries.milestone(project.id, 1)).state == "delivered":
         mark_inspected(by, project, milestone, "", None, now)
-    acceptance.cosigned_by, acceptance.cosigned_at = by.id, now
+    acceptance.cosigned_by = by.id
+    acceptance.cosigned_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.cosign", project.ref, now, number=acceptance.number)
     due = place_queries.due_after(now, get_ruleset(project).accept_days)

@@ -49,7 +49,8 @@ def say_impression(
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
-    author_id, ruleset = get_author_id(by, project, entry), get_ruleset(project)
+    author_id = get_author_id(by, project, entry)
+    ruleset = get_ruleset(project)
     moderation_actions.enforce_posting_limit(
         by, project.place_id, project.path, now, ruleset, speaker=author_id
     )

@@ -28,7 +28,8 @@ from micro_projects.web.transactions import begin_create
 @allow("project.say_impression")
 def say_impression(code: str) -> Any:
     """Handle the submission of a resident's feedback on the finished work."""
-    project, form = queries.project(code), ImpressionForm()
+    project = queries.project(code)
+    form = ImpressionForm()
 
     def record_feedback(at: datetime) -> None:
         """Record the resident's feedback on the finished work, with its photo."""
@@ -52,7 +53,8 @@ def say_impression(code: str) -> Any:
 @allow("project.answer_impression")
 def answer_impression(code: str, token: str) -> Any:
     """Show and handle the form for replying to feedback that reports a fault."""
-    project, form = queries.project(code), AnswerForm()
+    project = queries.project(code)
+    form = AnswerForm()
     impression = acceptance_queries.impression(project.id, token)
     hidden = moderation_queries.load_moderation_status({"impression": [impression.id]})[
         "impression", impression.id

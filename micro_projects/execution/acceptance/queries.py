@@ -82,8 +82,10 @@ def rounds(project_id: int) -> list[AcceptanceRound]:
 @built_once
 def _select_acceptance_rounds(project_id: int) -> Executable:
     """Build the query for a project's acceptance rounds with photos and signers' names, newest first."""
-    before, after = aliased(File), aliased(File)
-    supervisor, officer = aliased(Person), aliased(Person)
+    before = aliased(File)
+    after = aliased(File)
+    supervisor = aliased(Person)
+    officer = aliased(Person)
     return (
         select(Acceptance, before, after, supervisor.public_name, officer.public_name)
         .outerjoin(before, before.id == Acceptance.before_file_id)

@@ -128,7 +128,8 @@ def checklist_status(states: Collection[str]) -> str:
     return "open" if set(states) & set(OPEN) else "good"
 
 
-LONGEST_IMPRESSION, LONGEST_ANSWER = 200, 500
+LONGEST_IMPRESSION = 200
+LONGEST_ANSWER = 500
 HEARD = ("acceptance", "rectifying", "accepted")
 """Project states in which feedback is accepted: from the acceptance request until its notice period ends."""
 

@@ -60,7 +60,8 @@ def acceptance(code: str) -> Any:
 
 def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = None) -> str:
     """Render the acceptance page with the given feedback form and the error messages in `extra`."""
-    project_page, by = page_queries.load_project_page(code), get_actor_or_none()
+    project_page = page_queries.load_project_page(code)
+    by = get_actor_or_none()
     project = project_page.project
     rounds = acceptance_queries.rounds(project.id)
     feedback = acceptance_queries.impressions(project.id, paging.after_id(), paging.SIZE + 1)
@@ -207,7 +208,8 @@ def _read_fault(project: Project, form: Any, at: Any) -> Fault:
 @allow("project.cosign")
 def look_again(code: str, number: int) -> Any:
     """Show and handle the supervisor's form for reinspecting a rectified item."""
-    project, form = queries.project(code), ReinspectionForm()
+    project = queries.project(code)
+    form = ReinspectionForm()
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     history = acceptance_queries.history(item.id)
     record_version(f"{item.id} {len(history)}")
@@ -272,7 +274,8 @@ def mend_item(code: str, number: int) -> Any:
 def accept(code: str) -> Any:
     """Show and handle the officer's form for confirming acceptance and recording the handover."""
     project = queries.project(code)
-    today, is_service = now().astimezone(ZONE).date(), project.paperwork == "service"
+    today = now().astimezone(ZONE).date()
+    is_service = project.paperwork == "service"
     form: Any = {"works": Accept, "goods": AcceptGoods, "service": AcceptService}[project.paperwork](
         maintainer="" if is_service else condition_queries.maintainer(project.proposal_id or 0),
         signed_on=today,
@@ -283,7 +286,8 @@ def accept(code: str) -> Any:
     claim = find_claim(project.id) if project.purchase else None
     if claim:
         record_version(claim.id)
-    consent, overrun = CoverOverrun(), compute_overrun(claim) if claim else None
+    consent = CoverOverrun()
+    overrun = compute_overrun(claim) if claim else None
 
     def confirm_acceptance(at: Any) -> None:
         """Confirm the acceptance, and with it the receipts that the page showed."""
@@ -322,7 +326,8 @@ def accept(code: str) -> Any:
 @allow("project.accept")
 def reject(code: str) -> Any:
     """Show and handle the officer's form for failing an item and ordering rectification."""
-    project, form = queries.project(code), RejectForm()
+    project = queries.project(code)
+    form = RejectForm()
     items = queries.check_items(_require_latest_acceptance(project).id)
     form.number.choices = [SelectChoice(item.number, _(item.text)) for item in items]
     form.number.choices.append(SelectChoice(0, _("清单以外的问题")))

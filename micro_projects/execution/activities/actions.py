@@ -78,7 +78,9 @@ def schedule_activities(
 
 def change_activity(by: Actor, activity: Activity, plan: Plan, now: datetime, reason: str = "") -> None:
     """Correct or postpone an activity, or put back a cancelled one. Nobody loses their place."""
-    project, old_start, was_cancelled = activity.project, activity.starts_at, bool(activity.cancelled_at)
+    project = activity.project
+    old_start = activity.starts_at
+    was_cancelled = bool(activity.cancelled_at)
     require_organiser(by, project)
     rules.validate_plan(plan, now)
     reason = clean_contribution(reason, rules.MAX_REASON) if reason else ""
@@ -94,7 +96,9 @@ def change_activity(by: Actor, activity: Activity, plan: Plan, now: datetime, re
         slips.warn(build_message(OVERBOOKED, taken=taken, capacity=plan.capacity))
     for name, value in asdict(plan).items():
         setattr(activity, name, value)
-    activity.cancelled_at, activity.cause, activity.ask_at = None, "", activity.ask_at and plan.ends_at
+    activity.cancelled_at = None
+    activity.cause = ""
+    activity.ask_at = activity.ask_at and plan.ends_at
     activity.revision += 1
     audit_trail.write_audit_entry(by, "project.change_activity", project.ref, now, number=activity.number)
     if is_logged := was_cancelled or bool(changed - _NOT_LOGGED):
@@ -122,7 +126,8 @@ def cancel_activity(by: Actor, activity: Activity, reason: str, now: datetime) -
     require_organiser(by, project)
     require(activity.cancelled_at is None, rules.CANCELLED)
     require(not _is_recorded(activity) and not activity.attendance, rules.HELD)
-    activity.reason, activity.cancelled_at = clean_contribution(reason, rules.MAX_REASON), now
+    activity.reason = clean_contribution(reason, rules.MAX_REASON)
+    activity.cancelled_at = now
     mask_actions.reapply(Record.of(activity))
     activity.revision += 1
     _update_planned_days(project, now)
@@ -145,7 +150,8 @@ def _check_move(activity: Activity, starts_at: datetime, now: datetime) -> None:
         require(not activity.attendance, rules.HELD)
         activity.attendance = None
         for participant in queries.list_participants(activity):
-            participant.asked_to_rate, participant.satisfied = False, None
+            participant.asked_to_rate = False
+            participant.satisfied = None
 
 
 def _check_times(project: Project, plans: list[Plan], changing: Activity | None = None) -> None:

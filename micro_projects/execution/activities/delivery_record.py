@@ -56,13 +56,15 @@ def summarise_attendance(lines: Sequence[dict[str, Any]]) -> str:
 def suggest_feedback(project: Project, now: datetime) -> dict[str, int]:
     """Return the participants' ratings as the fields of `Feedback`; nothing if they are too few to show."""
     listings = queries.list_for_project(project, None, now)
-    asked, satisfied = sum(row.rated for row in listings), sum(row.satisfied for row in listings)
+    asked = sum(row.rated for row in listings)
+    satisfied = sum(row.satisfied for row in listings)
     return {"asked": asked, "satisfied": satisfied} if asked >= rules.MIN_PUBLIC_RATINGS else {}
 
 
 def check_lines(project: Project, lines: Sequence[DeliveredItem]) -> None:
     """Warn of each day whose typed attendance is neither one activity's count nor the day's total."""
-    activities, typed = queries.list_scheduled(project), Counter[date]()
+    activities = queries.list_scheduled(project)
+    typed = Counter[date]()
     for line in lines:
         typed[line.delivered_on] += line.quantity
     for day, total in typed.items():

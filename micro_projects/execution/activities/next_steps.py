@@ -31,7 +31,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
         if not activity.takes_attendance(scope.now):
             continue
         project = activity.project
-        page, stage = Link("projects.project", {"code": project.code}), STATES[project.state]
+        page = Link("projects.project", {"code": project.code})
+        stage = STATES[project.state]
         others = {provider_id, project.author_id if activity.author_hosts else None} & {scope.viewer.id}
         steps.append(
             NextStep(

@@ -36,7 +36,8 @@ def announce_activities(
 
     Unless the texts were just `edited`, any that were redacted stay so.
     """
-    first, project = activities[0], activities[0].project
+    first = activities[0]
+    project = activities[0].project
     rows = [
         {
             "number": activity.number,

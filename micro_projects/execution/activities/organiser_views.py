@@ -94,7 +94,8 @@ def change_activity(code: str, number: int) -> Any:
 @allow("project.schedule_activity")
 def cancel_activity(code: str, number: int) -> Any:
     """Show and handle the form that cancels an activity."""
-    activity, form = _get_activity(code, number), forms.CancelForm()
+    activity = _get_activity(code, number)
+    form = forms.CancelForm()
     actions.require_organiser(get_actor(), activity.project)
     require(activity.cancelled_at is None, rules.CANCELLED)
     return handle_project_form(
@@ -114,7 +115,8 @@ def cancel_activity(code: str, number: int) -> Any:
 @allow("project.take_attendance")
 def take_attendance(code: str, number: int) -> Any:
     """Show the list, which prints as a sign-in sheet, and save its ticks."""
-    activity, by = _get_activity(code, number), get_actor()
+    activity = _get_activity(code, number)
+    by = get_actor()
     participation_actions.require_list_keeper(by, activity)
     attendees = queries.list_attendees(activity)
     stored = {row.participant.token for row in attendees if row.participant.attended}

@@ -111,7 +111,9 @@ def rate_activity(
     require(
         not by_staff or participant.satisfied is None or participant.rated_by_staff, rules.RATED_IN_PERSON
     )
-    participant.satisfied, participant.rated_by_staff, participant.asked_to_rate = satisfied, by_staff, True
+    participant.satisfied = satisfied
+    participant.rated_by_staff = by_staff
+    participant.asked_to_rate = True
     _audit_and_notify(by, "project.rate_activity", activity, person_id, notifications.RATED_FOR, now)
 
 

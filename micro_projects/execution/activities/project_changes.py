@@ -20,7 +20,9 @@ def cancel_coming_activities(project: Project, cause: str, now: datetime) -> Non
         if activity.starts_at <= now:
             continue
         if activity.cancelled_at is None:
-            activity.cancelled_at, activity.cause, activity.reason = now, cause, ""
+            activity.cancelled_at = now
+            activity.cause = cause
+            activity.reason = ""
             activity.revision += 1
             notifications.notify_participants(activity, notifications.CANCELLED, now)
             cancelled.append(activity)
@@ -37,7 +39,8 @@ def restore_paused_activities(project: Project, now: datetime) -> None:
         row for row in queries.list_activities(project) if row.cause == "paused" and now < row.starts_at
     ]
     for activity in paused:
-        activity.cancelled_at, activity.cause = None, ""
+        activity.cancelled_at = None
+        activity.cause = ""
         activity.revision += 1
         notifications.notify_participants(activity, notifications.RESTORED, now, venue=activity.venue_told)
     if paused:

@@ -154,7 +154,8 @@ def _select_listings(person_id: int) -> Select[Activity, Participant, int, int, 
         )
 
     came = other.attended.is_(True)
-    rated, satisfied = count(came, other.satisfied.is_not(None)), count(came, other.satisfied.is_(True))
+    rated = count(came, other.satisfied.is_not(None))
+    satisfied = count(came, other.satisfied.is_(True))
     return (
         select(Activity, Participant, count(), rated, satisfied)
         .select_from(Activity)

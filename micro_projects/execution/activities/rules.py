@@ -8,7 +8,10 @@ from datetime import datetime, timedelta
 from micro_projects.kernel import pii
 from micro_projects.kernel.refusal import N_, Refusal, require
 
-MAX_PEOPLE, MAX_WEEKS, MAX_TEXT, MAX_REASON = 5_000, 26, 80, 200
+MAX_PEOPLE = 5_000
+MAX_WEEKS = 26
+MAX_TEXT = 80
+MAX_REASON = 200
 DOORS_OPEN = timedelta(hours=2)
 """How long before the start attendance can be taken."""
 RATING_PERIOD = timedelta(days=30)

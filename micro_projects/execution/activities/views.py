@@ -62,10 +62,12 @@ def show_activity(code: str, number: int) -> str:
 @allow("project.join_activity")
 def respond_to_activity(code: str, number: int, response: str) -> Any:
     """Sign up, cancel, check in or rate, with one button."""
-    project, entry_code = project_queries.project(code), request.form.get("resident") or None
+    project = project_queries.project(code)
+    entry_code = request.form.get("resident") or None
 
     def save_response(at: datetime) -> None:
-        resident, activity = require_assisted_resident(entry_code), queries.get_activity(project, number)
+        resident = require_assisted_resident(entry_code)
+        activity = queries.get_activity(project, number)
         _RESPONSES[response](get_actor(), activity, at, entry=resident.entry if resident else None)
 
     return handle_form(
@@ -85,7 +87,8 @@ def _render_activity(project: Project, number: int, refused: Refused | None = No
     listing = require_found(
         next((row for row in listings if row.activity.number == number), None), rules.NOT_FOUND
     )
-    activity, is_organiser = listing.activity, organisers.is_organiser(by, project)
+    activity = listing.activity
+    is_organiser = organisers.is_organiser(by, project)
     return render_template(
         "execution/activities/activity.html",
         project=project,

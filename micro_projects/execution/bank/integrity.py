@@ -56,7 +56,8 @@ def matches() -> Iterator[Finding]:
     """Yield a finding for each bank line whose amount differs from the signed sum of its matched postings,
     including returned ones.
     """
-    debit, return_match = aliased(LedgerAccount), aliased(BankMatch)
+    debit = aliased(LedgerAccount)
+    return_match = aliased(BankMatch)
     returns = select(return_match.at).where(return_match.sent_back, return_match.undone_at.is_(None))
     signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=amount_at_bank())
     query = (

@@ -29,7 +29,8 @@ def months(now: datetime) -> Iterator[Due]:
     compared = difference_queries.compared_cycles()
     if not compared:
         return
-    published_keys, until = difference_queries.disclosed_months(), month_range(now - RECONCILED_AFTER)[0]
+    published_keys = difference_queries.disclosed_months()
+    until = month_range(now - RECONCILED_AFTER)[0]
     posting_ranges = {cycle_id: (first, last) for cycle_id, first, last in funds_queries.months(now)}
     for cycle_id, opened, matched in compared:
         if cycle_id not in posting_ranges:

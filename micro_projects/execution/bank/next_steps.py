@@ -46,7 +46,8 @@ def list_bank_steps(scope: Scope) -> list[NextStep]:
     to_order = [row for row in sendable if row.uses_bank and row.order_id is None]
     unpayable = [row for row in to_order if not row.has_account]
     payees = step_queries.list_payees(scope.place_ids, [row.project_id for row in unpayable])
-    refunds, accounts = step_queries.list_refunds(scope.place_ids), step_queries.list_paying_accounts()
+    refunds = step_queries.list_refunds(scope.place_ids)
+    accounts = step_queries.list_paying_accounts()
     bank_refunds = [row for row in refunds if row.uses_bank]
     assigner = Assigner(scope, [row.contractor_id for row in (*payments, *payees)])
     return [
@@ -65,7 +66,8 @@ def _link_payment(endpoint: str, row: Any) -> Link:
 
 def _build_payment_step(assigner: Assigner, row: Any) -> NextStep | None:
     """Return a payment's own step; None if it goes to the bank with others, or is an old one that needs nothing."""
-    code, page = payment_code(row.code, row.number), _link_payment("projects.payment", row)
+    code = payment_code(row.code, row.number)
+    page = _link_payment("projects.payment", row)
     stage = N_("暂缓付出") if row.is_held else STATES[row.sending]
     record = OpenRecord("payment", code, row.title, stage, row.place_id, page, row.cycle_id, (row.code,))
     wait = NextStep(
@@ -134,7 +136,8 @@ def _list_payee_steps(
             continue
         step = _assign_account_entry(assigner, replace(step, optional=payment is None), row)
         if payment:
-            finance, page = frozenset({"finance"}), _link_payment("projects.record_sending", payment)
+            finance = frozenset({"finance"})
+            page = _link_payment("projects.record_sending", payment)
             yield replace(
                 step, remedy=Remedy(PAY_OTHERWISE, page, finance, scope.find_people(finance, row.place_id))
             )
@@ -155,10 +158,8 @@ def _assign_account_entry(assigner: Assigner, step: NextStep, row: Any) -> NextS
 def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[Any]) -> Iterator[NextStep]:
     """Yield a step for each contributor's oldest refund."""
     for row in {(row.code, row.number): row for row in reversed(refunds)}.values():
-        page, form = (
-            Link("funds.sources", {"code": row.code}),
-            _link_payment("projects.record_refund_sending", row),
-        )
+        page = Link("funds.sources", {"code": row.code})
+        form = _link_payment("projects.record_refund_sending", row)
         record = OpenRecord(
             "refund", row.code, row.title, STATES["unsent"], row.place_id, page, row.cycle_id, (row.code,)
         )
@@ -170,7 +171,8 @@ def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[Any]) -> It
 
 def _list_refund_account_steps(assigner: Assigner, refunds: Sequence[Any]) -> Iterator[NextStep]:
     for row in {(row.code, row.number): row for row in refunds}.values():
-        record, facts = _build_account_record(row), {"firm": row.name}
+        record = _build_account_record(row)
+        facts = {"firm": row.name}
         if row.entered_by:
             step = NextStep(
                 "bank.check_account", record, CHECK, _link_payment("bank.check_refund_account", row), facts
@@ -187,10 +189,8 @@ def _link_area(endpoint: str, path: str, **args: object) -> Link:
 
 
 def _build_area_record(scope: Scope, place_id: int, rows: Sequence[Any] = ()) -> OpenRecord:
-    page, concerns = (
-        _link_area("bank.overview", scope.paths[place_id]),
-        tuple(sorted({row.code for row in rows})),
-    )
+    page = _link_area("bank.overview", scope.paths[place_id])
+    concerns = tuple(sorted({row.code for row in rows}))
     return OpenRecord(
         "bank",
         page.args["place"],
@@ -207,16 +207,22 @@ def _list_ordering_steps(
     assigner: Assigner, rows: Sequence[Any], accounts: Sequence[Any]
 ) -> Iterator[NextStep]:
     """Yield one step per community: to order its payable money, or first to register the account that pays it."""
-    scope, by_place = assigner.scope, defaultdict(list)
+    scope = assigner.scope
+    by_place = defaultdict(list)
     for row in rows:
         by_place[row.place_id].append(row)
     paying_paths = [place.path for _id, closed_at, place in accounts if closed_at is None]
     for place_id, waiting in by_place.items():
         if path := next(filter(scope.paths[place_id].startswith, paying_paths), ""):
-            name, what, endpoint = "bank.order", ORDER, "bank.new_order"
+            name = "bank.order"
+            what = ORDER
+            endpoint = "bank.new_order"
             included = [row for row in waiting if row.has_account]
         else:
-            name, what, endpoint, included = "bank.open_account", OPEN, "bank.paying_account", waiting
+            name = "bank.open_account"
+            what = OPEN
+            endpoint = "bank.paying_account"
+            included = waiting
             path = _suggest_paying_area(scope, place_id, paying_paths)
         if included:
             due = min(filter(None, (getattr(row, "due_at", None) for row in included)), default=None)
@@ -260,7 +266,8 @@ def _list_paying_account_steps(
         yield assigner.assign(NextStep(name, record, what, page, {"number": order.number}), name)
     in_use = [key for key, row in own.items() if row.Place.uses("bank")]
     for place_id, author_id, count in step_queries.count_open_lines(in_use):
-        record, path = _build_area_record(scope, place_id), scope.paths[place_id]
+        record = _build_area_record(scope, place_id)
+        path = scope.paths[place_id]
         step = NextStep("bank.settle", record, DECIDE, _link_area("bank.undecided", path), {"count": count})
         if author_id is None:
             yield assigner.assign(step, step.name)

@@ -207,8 +207,11 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
 
     Its rows fill `UnorderedPayment`: the payment with its project, payee, amount, due date and bank account.
     """
-    account, pending_account, reversal = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
-    debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
+    account = aliased(PayeeAccount)
+    pending_account = aliased(PayeeAccount)
+    reversal = aliased(Posting)
+    debit = aliased(LedgerAccount)
+    released = PaymentRequest.state == "released"
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
     # filter before joining the ledger
     unordered_ids = select(PaymentRequest.id).where(*only, ~exists().where(ordered))
@@ -249,7 +252,9 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
 
     Its rows fill `UnorderedPayment`: the refund with its project, payee, amount and bank account.
     """
-    account, pending_account, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
+    account = aliased(PayeeAccount)
+    pending_account = aliased(PayeeAccount)
+    debit = aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     changes = exists().where(
         pending_account.pledge_id == Pledge.id, pending_account.state == inline_literal("entered")
@@ -300,10 +305,8 @@ def to_order(path: str) -> Sequence[UnorderedPayment]:
     """Return the payments (earliest due first) and then the refunds in and below an area that are not yet in a bank
     payment order.
     """
-    payments, refunds = (
-        db.session.execute(*_select_unordered_payments(path)),
-        db.session.execute(*_select_unordered_refunds(path)),
-    )
+    payments = db.session.execute(*_select_unordered_payments(path))
+    refunds = db.session.execute(*_select_unordered_refunds(path))
     return [
         *(UnorderedPayment(*row) for row in payments),
         *(UnorderedPayment(*row)._replace(is_refund=True) for row in refunds),

@@ -71,8 +71,9 @@ SHOWN_WITHIN = timedelta(days=7)
 """How long a ledger movement may take to appear on a statement before it counts as late."""
 RECONCILED_AFTER = timedelta(days=10)
 """The delay between a month's end and publishing its reconciliation, so that finance can import the statement."""
-EARLIEST, LATEST = timedelta(days=3), timedelta(days=30)
-"""How far before and after the ledger date a line can be matched by amount and name."""
+# How far before and after the ledger date a line can be matched by amount and name.
+EARLIEST = timedelta(days=3)
+LATEST = timedelta(days=30)
 
 
 # Accounts

@@ -74,7 +74,8 @@ def checks(by: Actor) -> Sequence[tuple[AccountToVerify, bool]]:
 def _select_accounts_to_verify(actor: Actor) -> Executable:
     """Build the query for contractor and refund accounts awaiting verification in the actor's finance areas."""
     contractor_ids = select(select_engaged_contractors(in_places(actor)).c.contractor_id)
-    account, is_own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
+    account = (PayeeAccount.tail, PayeeAccount.entered_at)
+    is_own = PayeeAccount.person_id == actor.id
     contractor_accounts = (
         select(
             Contractor.name,

@@ -96,7 +96,8 @@ def _select_payment_codes(
     """Build the query for a payment's budget codes: its own, else those of the same project kind, else the grant's.
     Released payments do not inherit from other payments.
     """
-    other, paid = get_alias(Project, "other"), get_alias(PaymentRequest, "paid")
+    other = get_alias(Project, "other")
+    paid = get_alias(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request_id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
     same_kind = false() if released else other.kind == kind
     query = (

@@ -29,7 +29,8 @@ from micro_projects.web.form_handling import handle_form
 @allow("project.classify")
 def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
     """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
     top_up = top_up_queries.by_number(cycle.id, number) if number else None
     current = queries.of_grant(cycle.id, top_up.id if top_up else None)

@@ -48,7 +48,9 @@ def store_details(firm: Contractor, said: Registration, now: datetime) -> None:
     """Save a new or existing contractor's validated details and the hashes that detect related parties."""
     if said.credit_code.startswith(rules.SOCIAL_PREFIX):
         firm.kind = "social"
-    firm.name, firm.credit_code, firm.owner = said.name, said.credit_code, said.owner
+    firm.name = said.name
+    firm.credit_code = said.credit_code
+    firm.owner = said.owner
     # An individual's are personal data: only their hashes are kept.
     firm.address, firm.phone = ("", "") if firm.kind == "individual" else (said.address, said.phone)
     firm.holders = queries.sealed_holders(firm.person_id, said.holders)

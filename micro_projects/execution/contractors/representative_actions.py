@@ -130,7 +130,9 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     require(by.id != change.proposed_by, refusals.OWN_WORK)
     people_actions.require_independent_signer(by, now)
     _require_eligible_representative(by, firm, change.new_id, now)
-    change.confirmed, change.decided_by, change.decided_at = True, by.id, now
+    change.confirmed = True
+    change.decided_by = by.id
+    change.decided_at = now
     db.session.flush()
     holders = queries.registration_data(firm).get("holders", "").splitlines()
     firm.holders = queries.sealed_holders(change.new_id, holders)
@@ -161,7 +163,9 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     change = _require_pending_change(firm, change_id)
     permit(by, "project.decline_speaker", change.place_id, change.path)
     require(by.id == change.proposed_by or not conflict_queries.is_tied(by.id, firm.id, now), NOT_APART)
-    change.confirmed, change.decided_by, change.decided_at = False, by.id, now
+    change.confirmed = False
+    change.decided_by = by.id
+    change.decided_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.decline_speaker", None, now, **_build_audit_details(change))
     recipients = sorted({change.old_id, change.proposed_by} - {by.id})

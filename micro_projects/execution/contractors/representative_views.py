@@ -29,7 +29,9 @@ from micro_projects.web.transactions import begin_write
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
     """Show a contractor's representative and any pending change, and handle an officer's proposal."""
-    contractor, form, by = award_queries.contractor(credit_code), RepresentativeForm(), get_actor()
+    contractor = award_queries.contractor(credit_code)
+    form = RepresentativeForm()
+    by = get_actor()
 
     def render_page(refused: Refused | None) -> str:
         """Render the page for changing a contractor's representative, with the actions the user may take."""

@@ -111,7 +111,8 @@ def impose_after_notice(project: Project, by: Actor, now: datetime) -> None:
     permit(by, "project.impose_suspension", project.place_id, project.path)
     for suspension, contractor in contractor_queries.to_impose(project.id):
         until = rules.add_months(now.astimezone(ZONE).date(), get_ruleset(project).suspension_months)
-        suspension.begins_at, suspension.ends_at = now, midnight(until, ZONE)
+        suspension.begins_at = now
+        suspension.ends_at = midnight(until, ZONE)
         _transition_suspension(suspension, "impose", by, now)
         message = build_message(
             IMPOSED,

@@ -92,10 +92,8 @@ def contract(
     parties.require_no_conflict_of_interest(by, project)
     if not project.urgent_start:
         notice_actions.require_gate(project.ref, "E1", now)
-    award, ruleset = (
-        require_found(award_queries.award(project.id), refusals.NO_AWARD),
-        get_contract_rules(project),
-    )
+    award = require_found(award_queries.award(project.id), refusals.NO_AWARD)
+    ruleset = get_contract_rules(project)
     require_unblocked(project, "contract")
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)

@@ -71,7 +71,8 @@ class SignedContract(Correctable):
 
     def list_fields(self) -> Sequence[Field]:
         """Return the terms and each milestone's payment and date. Imported amounts are opening balances."""
-        contract, is_imported = self.contract, self.contract.award_id is None
+        contract = self.contract
+        is_imported = self.contract.award_id is None
         fields = [
             Field("number", N_("合同编号"), "code", contract.number, max_length=60),
             Field("amount", N_("合同金额"), "money", contract.amount, derived=is_imported),
@@ -110,7 +111,8 @@ class SignedContract(Correctable):
         old = {field.name: field.value for field in self.list_fields()}
         derived = self._fit_plan(old, edit.values)
         new = {**old, **edit.values, **derived}
-        difference, effects = new["amount"] - old["amount"], []
+        difference = new["amount"] - old["amount"]
+        effects = []
         if difference:
             awarded = db.session.get_one(Award, self.contract.award_id).amount
             limit = min(awarded, old["amount"] + project_actions.sum_contract_savings(self.project.subject))
@@ -135,7 +137,9 @@ class SignedContract(Correctable):
 
     def _fit_plan(self, old: Mapping[str, Any], typed: Mapping[str, Any]) -> dict[str, Any]:
         """Let the last milestone follow a new total or end, unless the plan was corrected too."""
-        new, last, derived = {**old, **typed}, list(self._milestones)[-1], {}
+        new = {**old, **typed}
+        last = list(self._milestones)[-1]
+        derived = {}
         difference = (new["amount"] - new["advance"]) - (old["amount"] - old["advance"])
         if difference and not any(name.endswith("-amount") for name in typed):
             derived[last + "amount"] = old[last + "amount"] + difference
@@ -168,7 +172,9 @@ class SignedContract(Correctable):
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store the terms, post the difference, move the deadlines and tell the contractor."""
-        contract, values, milestones = self.contract, edit.values, self._milestones
+        contract = self.contract
+        values = edit.values
+        milestones = self._milestones
         old_amount = contract.amount
         for name in _TERMS:
             if name == "ends_on" and name in values:
@@ -190,7 +196,8 @@ class SignedContract(Correctable):
             select(ProjectTask).filter_by(project_id=self.project.id, what="start", met_at=None)
         )
         if start and "starts_on" in values:
-            start.due_at, start.overdue_at = max(task_actions.end_of(contract.starts_on), now), None
+            start.due_at = max(task_actions.end_of(contract.starts_on), now)
+            start.overdue_at = None
         inbox.send_notification(
             [award_queries.get_representative_id(contract.contractor_id)],
             build_message(TELL_CONTRACTOR, code=self.code),
@@ -212,5 +219,6 @@ def list_contract_records(project: Project) -> list[Correctable]:
     contract = project_queries.contract(project.id)
     if contract is None:
         return []
-    label, page = build_message(N_("合同金额和日期")), Link("projects.project", {"code": project.code})
+    label = build_message(N_("合同金额和日期"))
+    page = Link("projects.project", {"code": project.code})
     return [SignedContract(project.subject, project.code, contract.id, label, page, project, contract)]

@@ -68,7 +68,10 @@ def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
     """Close the project's open pause, if any, without resuming work or extending deadlines."""
     pause = queries.pause(project.id)
     if pause is not None:
-        pause.resumed_at, pause.resumed_by, pause.resumed_reason, pause.days = at, person_id, reason, 0
+        pause.resumed_at = at
+        pause.resumed_by = person_id
+        pause.resumed_reason = reason
+        pause.days = 0
         db.session.flush()
 
 
@@ -78,7 +81,10 @@ def resume(by: Actor, project: Project, reason: str, now: datetime) -> None:
     require(reason.strip(), refusals.REASON_NEEDED)
     pause = require_found(queries.pause(project.id), refusals.NOT_RUNNING)
     days = (now.astimezone(ZONE).date() - pause.at.astimezone(ZONE).date()).days
-    pause.resumed_at, pause.resumed_by, pause.resumed_reason, pause.days = now, by.id, reason, days
+    pause.resumed_at = now
+    pause.resumed_by = by.id
+    pause.resumed_reason = reason
+    pause.days = days
     apply_transition(project, MACHINE, "resume", by=by, at=now)
     task_actions.complete_task(project, "resume", now)
     task_actions.postpone(project, days, now)

@@ -83,7 +83,8 @@ def draft_short(
     kind: str, number: str, amount: Money, days: int, today: date
 ) -> tuple[Terms, list[PlannedMilestone]]:
     """Return default terms and one milestone for a short service, delivery or repair that starts tomorrow."""
-    starts, ends = today + timedelta(days=1), today + timedelta(days=max(days, 1))
+    starts = today + timedelta(days=1)
+    ends = today + timedelta(days=max(days, 1))
     evidence = N_("维修前后的照片") if kind == "works" else TEMPLATES[kind].steps[0].evidence
     part = PlannedMilestone(N_("全部完成"), evidence, 100, amount, ends)
     return Terms(number, amount, ZERO, today, starts, ends), [part]
@@ -100,7 +101,9 @@ def drafted(
     advance = min(_take_percent_in_yuan(amount, template.advance), most_advance)
     starts = today + timedelta(days=1)
     days = max(days, len(template.steps))
-    rest, remaining, parts = amount - advance, amount - advance, []
+    rest = amount - advance
+    remaining = amount - advance
+    parts = []
     for step in template.steps:
         paid = remaining if step is template.steps[-1] else _take_percent_in_yuan(rest, step.weight)
         remaining -= paid

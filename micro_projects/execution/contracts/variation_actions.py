@@ -129,7 +129,8 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     """Store and publish a proposed variation, open a task for the council or officer, and return it."""
     db.session.add(variation)
     db.session.flush()
-    number, fen = variation.number, variation.amount.fen
+    number = variation.number
+    fen = variation.amount.fen
     audit_trail.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     task, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
     task_actions.open_task(project, task, holder, now)
@@ -270,7 +271,8 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
     parties.require_no_conflict_of_interest(by, project)
     _require_decided(project, variation)
     require(reason.strip(), refusals.REASON_NEEDED)
-    variation.decided_by, variation.decided_reason = by.id, reason
+    variation.decided_by = by.id
+    variation.decided_reason = reason
     apply_transition(variation, VARIATION, "refuse", by=by, at=now, project=project.id)
     task_actions.complete_task(project, "vary_officer", now)
     _announce_variation_ended(project, variation, now)
@@ -376,5 +378,6 @@ def _void_invitation_if_rescoped(project: Project, variation: Variation, now: da
     """Void the current invitation to quote if a pre-contract variation changed the scope."""
     invitation = award_queries.procurement(project.id)
     if variation.scope and invitation is not None and invitation.void_at is None:
-        invitation.void_at, invitation.void_why = now, "rescoped"
+        invitation.void_at = now
+        invitation.void_why = "rescoped"
         db.session.flush()

@@ -36,7 +36,8 @@ FARTHEST = timedelta(days=5 * 366)
 def contract(code: str) -> Any:
     """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
-    basis, ruleset = contract_queries.basis(project), get_contract_rules(project)
+    basis = contract_queries.basis(project)
+    ruleset = get_contract_rules(project)
     form = _build_contract_form(project, basis)
     if basis is not None:
         between(form.signed_on, basis.award.at, now())
@@ -59,16 +60,19 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
     """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
-    today, ruleset = now().astimezone(ZONE).date(), get_contract_rules(project)
+    today = now().astimezone(ZONE).date()
+    ruleset = get_contract_rules(project)
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
-    max_advance, days = ruleset.share(ruleset.advance, basis.award.amount), basis.quotation.days or 0
+    max_advance = ruleset.share(ruleset.advance, basis.award.amount)
+    days = basis.quotation.days or 0
     draft = template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
     is_repair = is_small_repair(project.paperwork, max(project.approved, basis.award.amount), ruleset)
     if is_repair or (project.paperwork != "works" and days <= template.SHORT_DAYS):
         draft = template.draft_short(project.kind, number, basis.award.amount, days, today)
     form = ContractForm.drafted(*draft).with_room()
     if project.kind != "works":
-        form.starts_on.label.text, form.ends_on.label.text = _("开始日期"), _("结束日期")
+        form.starts_on.label.text = _("开始日期")
+        form.ends_on.label.text = _("结束日期")
     return form
 
 
@@ -85,10 +89,8 @@ def contract_text(code: str) -> Any:
     contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
-    office, wish = (
-        contract_queries.office(project),
-        redact_version(basis.resolved).wish if basis.resolved else "",
-    )
+    office = contract_queries.office(project)
+    wish = redact_version(basis.resolved).wish if basis.resolved else ""
     arguments = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
         lambda: printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"
@@ -99,7 +101,8 @@ def contract_text(code: str) -> Any:
 @allow("project.start")
 def start(code: str) -> Any:
     """Show and handle the form for recording that work has started."""
-    project, form = queries.project(code), Confirm()
+    project = queries.project(code)
+    form = Confirm()
     return handle_project_form(
         project,
         "project.start",
@@ -116,7 +119,8 @@ def start(code: str) -> Any:
 @allow("project.suspend")
 def suspend(code: str) -> Any:
     """Show and handle the form for pausing the work."""
-    project, form = queries.project(code), Suspend()
+    project = queries.project(code)
+    form = Suspend()
     return handle_project_form(
         project,
         "project.suspend",
@@ -135,7 +139,8 @@ def suspend(code: str) -> Any:
 @allow("project.resume")
 def resume(code: str) -> Any:
     """Show and handle the form for resuming paused work."""
-    project, form = queries.project(code), Reason()
+    project = queries.project(code)
+    form = Reason()
     return handle_project_form(
         project,
         "project.resume",

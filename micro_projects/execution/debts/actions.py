@@ -128,5 +128,7 @@ def _get_decidable(
 
 
 def _record_decision(by: Actor, write_off: WriteOff, confirmed: bool, now: datetime) -> None:
-    write_off.decided_by, write_off.decided_at, write_off.confirmed = by.id, now, confirmed
+    write_off.decided_by = by.id
+    write_off.decided_at = now
+    write_off.confirmed = confirmed
     db.session.flush()

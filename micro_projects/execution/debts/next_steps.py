@@ -29,7 +29,8 @@ def list_debt_steps(scope: Scope) -> list[NextStep]:
 
 
 def _list_steps(assigner: Assigner, debt: Debt) -> Iterator[NextStep]:
-    args, facts = {"code": debt.code}, {"amount": debt.owed}
+    args = {"code": debt.code}
+    facts = {"amount": debt.owed}
     page = Link("projects.payments", args)
     record = OpenRecord(
         "debt", debt.code, debt.title, N_("欠款"), debt.place_id, page, debt.cycle_id, (debt.code,)
@@ -46,7 +47,8 @@ def _list_steps(assigner: Assigner, debt: Debt) -> Iterator[NextStep]:
         due=debt.due_at,
         optional=True,
     )
-    is_overdue, proposer_id = debt.due_at <= assigner.scope.now, debt.write_off_proposer_id
+    is_overdue = debt.due_at <= assigner.scope.now
+    proposer_id = debt.write_off_proposer_id
     if proposer_id:
         step = NextStep(
             "debt.decide_write_off", record, DECIDE, Link("projects.decide_write_off", args), facts

@@ -53,7 +53,8 @@ def propose_write_off(code: str) -> Any:
 @allow("project.confirm_write_off")
 def decide_write_off(code: str) -> Any:
     """Show and handle the decision on a project's first pending write-off."""
-    project, form = project_queries.project(code), WriteOffDecisionForm()
+    project = project_queries.project(code)
+    form = WriteOffDecisionForm()
     require_project_permission(project, "project.confirm_write_off")
     pending = (debt for debt in queries.list_project_debts(project.id) if debt.write_off_proposer_id)
     debt = require_found(next(pending, None), rules.NO_WRITE_OFF)

@@ -31,7 +31,8 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 @allow("project.award")
 def record_external_award(code: str) -> Any:
     """Show and handle the one form for the bidders, the winner and the scan."""
-    project, form = project_queries.project(code), forms.RecordAward()
+    project = project_queries.project(code)
+    form = forms.RecordAward()
     require_project_permission(project, "project.award")
     if request.method != "POST":  # a repeated submission must still reach its earlier result
         actions.require_recordable(project)

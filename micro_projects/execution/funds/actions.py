@@ -137,7 +137,8 @@ def _write_posting(
     """
     credit_kind, debit_kind, amount, own_voucher = move
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
-    credit, debit = _get_or_create_account(subject, credit_kind), _get_or_create_account(subject, debit_kind)
+    credit = _get_or_create_account(subject, credit_kind)
+    debit = _get_or_create_account(subject, debit_kind)
     is_external = credit_kind in rules.SOURCES
     for freeze in freezes:
         not_frozen = is_external or freeze.owner_id not in (credit.owner_id, credit.cycle_id)
@@ -213,10 +214,8 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post the cycle's opening grant and set aside the variation and urgent reserves (C1)."""
     ruleset = cycle.pack
     pool = Money(ruleset.pool)
-    variation, urgent = (
-        ruleset.share(ruleset.variation_reserve, pool),
-        ruleset.share(ruleset.urgent_reserve, pool),
-    )
+    variation = ruleset.share(ruleset.variation_reserve, pool)
+    urgent = ruleset.share(ruleset.urgent_reserve, pool)
     moves = (
         ("grant", "pool", pool),
         ("pool", "variation_reserve", variation),
@@ -277,7 +276,8 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     reserved = queries.balance(subject.cycle_id, "reserved")
     held_back = min(reserved, queries.under_review(subject.cycle_id))
     amount = reserved - held_back
-    text, round_ = VOIDED_IN_PART if held_back else VOIDED, db.session.get(Round, subject.id)
+    text = VOIDED_IN_PART if held_back else VOIDED
+    round_ = db.session.get(Round, subject.id)
     text = WITHOUT_VOTE[text] if round_ and round_.without_vote else text
     message = (
         build_message(text, amount=amount, kept=held_back)

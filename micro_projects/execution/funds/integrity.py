@@ -49,8 +49,10 @@ def balances() -> Iterator[Finding]:
 
 def postings() -> Iterator[Finding]:
     """Yield findings for postings with numbering gaps, disallowed flows or differences from the public log."""
-    disclosed, withheld = _load_published_postings(), _load_redacted_entries()
-    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    disclosed = _load_published_postings()
+    withheld = _load_redacted_entries()
+    debit = aliased(LedgerAccount)
+    credit = aliased(LedgerAccount)
     query = (
         select(
             SubjectRow.code,
@@ -149,7 +151,8 @@ def vouchers() -> Iterator[Finding]:
         yield Finding(
             CHECK, f"project {code}: money under contribution agreement {number} is not in the ledger"
         )
-    carried, cycle = aliased(LedgerAccount), aliased(SubjectRow)
+    carried = aliased(LedgerAccount)
+    cycle = aliased(SubjectRow)
     query = (
         select(cycle.code, carried.balance, func.sum(Posting.amount))
         .join(cycle, cycle.id == carried.cycle_id)

@@ -30,7 +30,8 @@ def release_rest(due: Due, now: datetime) -> None:
 
 def months(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job for each ended month of a cycle whose ledger statement is not yet published."""
-    done, until = queries.disclosed_months(), month_range(now)[0]
+    done = queries.disclosed_months()
+    until = month_range(now)[0]
     for cycle_id, first, last in queries.months(now):
         yield from (due for due in _list_month_jobs(cycle_id, first, last, until) if due.key not in done)
 

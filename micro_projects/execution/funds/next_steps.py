@@ -63,10 +63,8 @@ def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
     rows: Any = db.session.execute(*_select_top_ups(scope.place_ids)).all()
     for top_up, code, place_id in rows:
         record = _build_record("top_up", top_up.number, code, top_up.cycle_id, place_id, _("追加拨款"))
-        facts, roles = (
-            {"amount": top_up.amount, "document": top_up.document},
-            frozenset(OFFICES) - {top_up.office},
-        )
+        facts = {"amount": top_up.amount, "document": top_up.document}
+        roles = frozenset(OFFICES) - {top_up.office}
         step = NextStep("funds.confirm_top_up", record, TOP_UP, facts=facts, roles=roles)
         yield Assigner(scope).assign(step, step.name, excluding=[top_up.recorded_by])
 

@@ -33,7 +33,8 @@ def notify_rejected(
 
     `by` is never notified. `page` is the link's path below the cycle's money page.
     """
-    place, at_once = cycle.code.rpartition("-")[0], words.msgid == FREEZE_DECLINED
+    place = cycle.code.rpartition("-")[0]
+    at_once = words.msgid == FREEZE_DECLINED
     recipients = {holder.person_id for holder in people_queries.holders(cycle.path, now, (office,))}
     if to in recipients:
         recipients = {to}

@@ -89,7 +89,8 @@ def correct_contract(
     by: Actor, project: SubjectRow, old: Money, new: Money, message: Sentence, now: datetime
 ) -> None:
     """Post the difference of a corrected contract amount, which comes from or goes where the contract's savings did."""
-    moves, facts = [Move("pool", "contracted", new - old)], dict[str, Any]()
+    moves = [Move("pool", "contracted", new - old)]
+    facts = dict[str, Any]()
     if new < old:
         moves, facts = pledge_actions.split_refund(project, "reduce", [("contracted", old - new)], now)
     post(by, "correct", project, moves, message, now, facts={"amount": new.fen, **facts})

@@ -143,7 +143,8 @@ def _select_ledger_lines() -> Any:
     """Build the base query for ledger postings: (number, time, transaction kind, source account kind, destination
     account kind, amount, subject kind, subject code).
     """
-    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    debit = aliased(LedgerAccount)
+    credit = aliased(LedgerAccount)
     return (
         select(
             Posting.number,

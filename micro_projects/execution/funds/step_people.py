@@ -34,7 +34,8 @@ class Assigner:
 
     def __init__(self, scope: Scope, contractor_ids: Collection[int | None] = ()) -> None:
         """Prepare for steps that concern any of these contractors."""
-        self.scope, self._contractor_ids = scope, list(set(filter(None, contractor_ids)))
+        self.scope = scope
+        self._contractor_ids = list(set(filter(None, contractor_ids)))
 
     @cached_property
     def _tied(self) -> dict[int, set[int | None]]:
@@ -75,7 +76,8 @@ class Assigner:
 
         `signs` asks for an independent signer; `path` is the area of a paying account above the record's.
         """
-        roles, actors = step.roles or get_roles(permission), self.scope.actors
+        roles = step.roles or get_roles(permission)
+        actors = self.scope.actors
         barred = {*excluding, *(self._tied[untied_from] if untied_from else ())}
         people = frozenset(
             person_id

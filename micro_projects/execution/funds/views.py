@@ -38,11 +38,9 @@ NEWEST = 5
 @allow("funds.read")
 def money(place: str, year: Slug) -> Any:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
-    community, cycle, actor = (
-        place_queries.place(place),
-        cycle_queries.cycle(place, year),
-        get_actor_or_none(),
-    )
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    actor = get_actor_or_none()
     statement = add_up(closing_queries.flow_totals(cycle.id))
     period = format_period(year)
     if cycle.batch == 1 and len(cycle_queries.list_batches(cycle.place_id, cycle.year)) > 1:
@@ -77,9 +75,12 @@ def money(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def postings(place: str, year: Slug) -> Any:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
-    month, project_code = request.args.get("month", ""), request.args.get("project", "")[:80]
-    span, before = months.parse_month(month), paging.after_id("before")
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    month = request.args.get("month", "")
+    project_code = request.args.get("project", "")[:80]
+    span = months.parse_month(month)
+    before = paging.after_id("before")
     rows = queries.postings(cycle.id, before=before, limit=paging.SIZE + 1, about=project_code, span=span)
     page = paging.page(rows, key=lambda line: line.number)
     url_args: dict[str, Any] = {

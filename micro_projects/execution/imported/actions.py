@@ -87,8 +87,6 @@ def record_withdrawal(by: Actor, row: ImportedProject, reason: str, now: datetim
         shut_gates([posted[0]], [row.subject_id])
     row.withdrawn_at = now
     audit_trail.write_audit_entry(by, "project.withdraw_import", None, now, place=row.place_id, code=row.code)
-    message, facts = (
-        build_message(WITHDRAWN, code=row.code),
-        {"code": row.code, "reason": mark_user_text(reason)},
-    )
+    message = build_message(WITHDRAWN, code=row.code)
+    facts = {"code": row.code, "reason": mark_user_text(reason)}
     disclose("project.import_withdrawn", message, place_id=row.place_id, path=row.path, at=now, facts=facts)

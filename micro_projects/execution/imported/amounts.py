@@ -26,8 +26,10 @@ from micro_projects.tables.rows import Fault
 from micro_projects.tables.workbook import FORMULA_ERRORS, Value
 
 LEAST_IN_YUAN = Money.yuan(500)
-TINY, LARGE, HUGE = Money.yuan(50), Money.yuan(500_000), Money.yuan(5_000_000)
-"""Below `TINY` and from `HUGE`, an amount is always questioned; from `LARGE`, if it dwarfs the other projects."""
+# Below `TINY` and from `HUGE`, an amount is always questioned; from `LARGE`, if it dwarfs the other projects.
+TINY = Money.yuan(50)
+LARGE = Money.yuan(500_000)
+HUGE = Money.yuan(5_000_000)
 
 FORMULA_ERROR = N_("“%(column)s”的 %(cell)s 格是公式的错误“%(typed)s”。请填写这一格的金额。")
 PERCENTAGE = N_("“%(column)s”的 %(cell)s 格是百分比“%(typed)s”，不是金额。请填写这一格的金额。")
@@ -78,7 +80,8 @@ class AmountReader:
 
     def __init__(self, table: SheetTable, records: Sequence[Record]) -> None:
         """Prepare to read these rows of the table."""
-        self.table, header = table, table.header
+        self.table = table
+        header = table.header
         self.columns = {header.places[key]: key for key in AMOUNT_KEYS if key in header.places}
         self.columns |= dict.fromkeys(table.instalments, "paid")
         self.unit = ""
@@ -142,17 +145,14 @@ class AmountReader:
 
     def read_row(self, record: Record) -> list[AmountCell]:
         """Return a row's amounts, and record the faults of those that cannot be read."""
-        header, cells = self.table.header, []
+        header = self.table.header
+        cells = []
         constants = [(-1, key) for key in AMOUNT_KEYS if key not in header.places]
         for position, key in (*self.columns.items(), *constants):
-            name, heading = (
-                _name_cell(record.index, position),
-                header.written.get(position, LEDGER.by_key[key].heading),
-            )
-            meanings, value = (
-                header.choices.meanings.get(key, {}),
-                self.table.get_cell(record.index, position),
-            )
+            name = _name_cell(record.index, position)
+            heading = header.written.get(position, LEDGER.by_key[key].heading)
+            meanings = header.choices.meanings.get(key, {})
+            value = self.table.get_cell(record.index, position)
             answered = name if name in meanings else cell_types.as_text(value)
             if answered in meanings and (answered or record.continues is None):
                 value = meanings[answered]
@@ -195,8 +195,11 @@ class AmountReader:
 
     def _check_context(self, record: Record, position: int, amount: Money | None) -> None:
         """Raise `CellError` if the heading, the rest of the row or the file's format puts a cell in doubt."""
-        table, header, key = self.table, self.table.header, self.columns[position]
-        heading, text = header.written[position], cell_types.compact(table.get_cell(record.index, position))
+        table = self.table
+        header = self.table.header
+        key = self.columns[position]
+        heading = header.written[position]
+        text = cell_types.compact(table.get_cell(record.index, position))
         if amount and _PERCENT_HEADING.search(heading):
             raise CellError(PERCENTAGE, f"{text}%")
         if key == "budget" and not amount and record.continues is None:
@@ -219,10 +222,8 @@ class AmountReader:
         cells = self._shared.get((record.index, position))
         if not cells:
             return
-        merged_range, whole = (
-            f"{_name_cell(*cells[0])}:{_name_cell(*cells[-1])}",
-            self.table.get_cell(*cells[0]),
-        )
+        merged_range = f"{_name_cell(*cells[0])}:{_name_cell(*cells[-1])}"
+        whole = self.table.get_cell(*cells[0])
         if _name_cell(record.index, position) not in meanings:
             raise CellError(SHARED_AMOUNT, cell_types.as_text(whole), cells=merged_range)
         if record.index == cells[-1][0] and all(_name_cell(*cell) in meanings for cell in cells):

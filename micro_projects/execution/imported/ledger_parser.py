@@ -29,7 +29,8 @@ from micro_projects.tables.reading import NO_ROWS, PASSED, list_mapping_notes, r
 from micro_projects.tables.rows import Fault, Row, format_rows
 
 AMOUNTS = ("budget", "contracted", "paid")
-LEAST_IN_YUAN, MOST = amounts.LEAST_IN_YUAN, Money.yuan(100_000_000)
+LEAST_IN_YUAN = amounts.LEAST_IN_YUAN
+MOST = Money.yuan(100_000_000)
 LONGEST_TEXT = 120
 
 WHICH_UNIT = N_("不能确定金额的单位是元还是万元，请选择。")
@@ -159,7 +160,8 @@ class _SheetReader:
 
     def _read_table(self, reader: AmountReader) -> None:
         """Parse one table's rows, or record what must be settled first."""
-        table, header = reader.table, reader.table.header
+        table = reader.table
+        header = reader.table.header
         read = read_records(
             replace(
                 header,
@@ -279,9 +281,11 @@ class _LineReader:
 
     def _build_line(self, row: Row) -> ImportedLine:
         """Return what a row says."""
-        cells, title = row.cells, row.cells["title"]
+        cells = row.cells
+        title = row.cells["title"]
         contracted = cells.get("varied") or cells.get("contracted") or None
-        paid, stage = cells.get("paid"), cells["stage"]
+        paid = cells.get("paid")
+        stage = cells["stage"]
         return ImportedLine(
             year=cells.get("year") or _find_dated_year(cells) or self.year,
             batch=_get_text(cells, "batch"),

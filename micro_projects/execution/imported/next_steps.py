@@ -20,7 +20,8 @@ from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_
 
 STAGE = N_("从原有台账导入")
-VOUCH, CONFIRM = N_("作为第一人核对期初余额"), N_("核对并确认期初余额")
+VOUCH = N_("作为第一人核对期初余额")
+CONFIRM = N_("核对并确认期初余额")
 _STEPS = {
     "vouching": ("project.vouch_for_balances", VOUCH, frozenset({"worker", "officer", "finance"})),
     "review": ("project.review_import", N_("复核导入的项目"), frozenset({"district"})),
@@ -32,7 +33,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
     """Return a step for each running project that has not been continued."""
     if scope.viewer and not scope.viewer.roles:
         return []
-    finder, rows = PeopleFinder(scope), db.session.scalars(*_select_waiting(scope.place_ids))
+    finder = PeopleFinder(scope)
+    rows = db.session.scalars(*_select_waiting(scope.place_ids))
     return [
         _build_step(finder, standing)
         for standing in load_standings([row for row in rows if scope.code in ("", row.code)])

@@ -39,7 +39,8 @@ OPENED = N_(
     "导入的项目%(code)s“%(title)s”在本系统接续办理，期初余额经两人确认：此前已付%(paid)s，未付%(unpaid)s。"
     "此前的步骤没有在本系统公示或核实。"
 )
-REMAINING_WORK, EVIDENCE = N_("完成合同约定的其余工作"), N_("照片，以及合同要求的交付材料")
+REMAINING_WORK = N_("完成合同约定的其余工作")
+EVIDENCE = N_("照片，以及合同要求的交付材料")
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +87,9 @@ def confirm_balances(
     else:
         require(from_budget and not standing.grounds, rules.NEEDS_REVIEW)
     project = _create_project(row, cycle, now)
-    row.confirmed_by, row.confirmed_at, row.project_id = by.id, now, project.id
+    row.confirmed_by = by.id
+    row.confirmed_at = now
+    row.project_id = project.id
     db.session.flush()
     facts: dict[str, Any] = {"imported": [describe_line(row)]}
     if row.contracted:
@@ -159,10 +162,8 @@ def _continue_contract(
     )
     db.session.add(contract)
     db.session.flush()
-    parts, due = (
-        [PlannedMilestone(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)],
-        task_actions.end_of(terms.ends_on),
-    )
+    parts = [PlannedMilestone(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)]
+    due = task_actions.end_of(terms.ends_on)
     add_milestones(project, contract, parts, now)
     if row.stage == "contracted":
         task_actions.open_task(project, "start", "worker", now, due=due)

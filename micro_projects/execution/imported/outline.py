@@ -85,7 +85,9 @@ class Outline:
     def _sort_rows(self, table: SheetTable) -> None:
         """Sort the rows below one table's headings."""
         header = table.header
-        self._table_unit, self._next_unit, self._units = self._next_unit or self._table_unit, "", {}
+        self._table_unit = self._next_unit or self._table_unit
+        self._next_unit = ""
+        self._units = {}
         title = header.places.get("title")
         self._wide = {top for (top, left), (_, right) in header.sheet.merged if right - left >= 2}
         self._title_rows = {
@@ -171,11 +173,13 @@ class Outline:
                 if (match := re.search(MONEY_UNIT, text))
             }
         elif unit := _find_unit(texts):
-            self._next_unit, self._units = unit, dict.fromkeys(record.table.header.written, unit)
+            self._next_unit = unit
+            self._units = dict.fromkeys(record.table.header.written, unit)
 
     def _find_subheading(self, record: Record, texts: Mapping[int, str]) -> Subheading | None:
         """Return the subheading that a row is, unless it may be a project or a payment."""
-        places, subheading = record.table.header.places, _parse_labels(record, texts)
+        places = record.table.header.places
+        subheading = _parse_labels(record, texts)
         if _has_figures(record, texts):
             is_group = subheading.is_plain and (subheading.numbering or min(texts) in self._serials)
             return subheading if is_group and places.get("stage") not in texts else None
@@ -223,7 +227,8 @@ class Outline:
 
     def _find_continued_row(self, record: Record) -> int | None:
         """Return the project's first row, if this one is directly below it with no number, title or budget."""
-        table, index = record.table, record.index
+        table = record.table
+        index = record.index
         if not self.records or self.records[-1].index != index - 1:
             return None
         columns: list[str | int] = ["title", "budget", *self._serials]
@@ -265,7 +270,8 @@ def _find_unit(texts: Mapping[int, str]) -> str:
 
 def _find_total(table: SheetTable, texts: Mapping[int, str]) -> str:
     """Return 总计, 合计 or 小计 if the row is labelled as a total, else ""."""
-    title, leading = table.header.places.get("title", -1), min(texts)
+    title = table.header.places.get("title", -1)
+    leading = min(texts)
     for position, text in texts.items():
         match = _TOTAL.fullmatch(text)
         # A remark such as 共3项 beside a title does not make the row a total.
@@ -302,7 +308,8 @@ def _is_remark(record: Record, texts: Mapping[int, str]) -> bool:
 
 def _is_caption(record: Record) -> bool:
     """Return whether a row stands above a further table, with no figures in between."""
-    rows, end = record.table.header.sheet.rows, record.table.end
+    rows = record.table.header.sheet.rows
+    end = record.table.end
     return (
         end < len(rows)
         and end - record.index <= 5

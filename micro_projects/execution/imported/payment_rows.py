@@ -48,7 +48,8 @@ def join_rows(rows: Sequence[Row], records: Mapping[int, Record]) -> ParsedTable
         )
     )
     for group in _group_rows(rows, records):
-        first, numbers = group[0], format_rows([row.line for row in group])
+        first = group[0]
+        numbers = format_rows([row.line for row in group])
         question = f"第{numbers}行"  # zh only
         answer = records[first.line].table.header.choices.meanings.get("paid", {}).get(question)
         has_breakdown = any(_is_breakdown(first, row, records) for row in group[1:])
@@ -124,7 +125,8 @@ def _group_rows(rows: Sequence[Row], records: Mapping[int, Record]) -> list[list
     }
     group: list[Row] | None = None
     for row in rows:
-        record, title = records[row.line], fold_name(_get_project_title(row))
+        record = records[row.line]
+        title = fold_name(_get_project_title(row))
         if (
             group
             and group[-1].line == row.line - 1

@@ -55,11 +55,13 @@ def plan_import(ledger: Ledger, communities: Sequence[Place]) -> Plan:
     labels = place_queries.choices(communities)
     ledger = _adopt_subheadings(ledger)
     matched = _match_communities(ledger, communities, labels)
-    faults, options = list(ledger.read.faults), tuple(labels.values())
+    faults = list(ledger.read.faults)
+    options = tuple(labels.values())
     rows_by_note: defaultdict[str, list[int]] = defaultdict(list)
     placed: list[tuple[Place, Entry]] = []
     for entry in ledger.entries:
-        line, spelling = entry.line, entry.community
+        line = entry.line
+        spelling = entry.community
         if line.stage in UNDER_CONTRACT and not line.contracted:
             line = replace(line, contracted=line.budget)
             rows_by_note[CONTRACT_ASSUMED].append(entry.row)
@@ -97,7 +99,8 @@ def _check_caps(
         cells = ledger.cells.get(entry.row)
         if not cells or not cycles[place.id]:
             continue
-        cap, highest = cycles[place.id][0].pack.cap(entry.line.kind), max(cells, key=lambda cell: cell.amount)
+        cap = cycles[place.id][0].pack.cap(entry.line.kind)
+        highest = max(cells, key=lambda cell: cell.amount)
         if highest.amount > cap * CAP_FACTOR and not highest.confirmed:
             yield highest.build_question(FAR_ABOVE_CAP, cap=cap)
         elif max(highest.amount, entry.line.budget) > cap:

@@ -67,7 +67,8 @@ def _register_subject(by: Actor, row: ImportedProject, cycle: Cycle) -> Subject:
     """Create what the notice holds, under the code that the project would get in this batch."""
     code = f"{cycle.code}-{row.code.rpartition('-')[2]}"
     subject = audit_trail.new_subject(rules.SUBJECT_KIND, code, row.place_id, row.path, cycle.id)
-    row.reviewed_by, row.subject_id = by.id, subject.id
+    row.reviewed_by = by.id
+    row.subject_id = subject.id
     return Subject(subject.kind, subject.id)
 
 

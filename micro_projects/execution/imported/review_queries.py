@@ -63,8 +63,10 @@ def load_standings(rows: Sequence[ImportedProject]) -> list[Standing]:
     if not rows:
         return []
     place_ids = {row.place_id for row in rows}
-    joined, cycles = _load_joining_times(place_ids), load_cycles(place_ids)
-    vouched_ids, notices = _find_vouched_ids([row for row in rows if row.is_waiting]), _load_notices(rows)
+    joined = _load_joining_times(place_ids)
+    cycles = load_cycles(place_ids)
+    vouched_ids = _find_vouched_ids([row for row in rows if row.is_waiting])
+    notices = _load_notices(rows)
     standings = []
     for row in rows:
         # The same batch as `queries.find_open_cycle`; without one, the newest gives the cap.

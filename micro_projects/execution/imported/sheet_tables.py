@@ -79,7 +79,8 @@ def find_tables(book: Workbook, choices: Choices) -> tuple[list[SheetTable], lis
 
 def _starts_table(found: Headings, index: int) -> bool:
     """Return whether a row holds a table's headings, given those that were found first."""
-    row, rows = found.sheet.rows[index], found.sheet.rows
+    row = found.sheet.rows[index]
+    rows = found.sheet.rows
     if index >= found.below > found.first:
         return is_heading_row(row) or list(map(normalize_heading, row[:3])) == [
             normalize_heading(cell) or None for cell in rows[found.first][:3]
@@ -116,7 +117,8 @@ def _locate(sheet: Sheet, start: int, found: Headings) -> Headings:
 
 def _choose_amount_columns(header: Headings, end: int) -> SheetTable:
     """Return the table with the approved amount as its budget, and with its columns of instalments."""
-    written, places = header.written, dict(header.places)
+    written = header.written
+    places = dict(header.places)
     if (approved := _find_approved_column(header)) is not None:
         places["budget"] = approved
     budget = written.get(places.get("budget", -1), "")

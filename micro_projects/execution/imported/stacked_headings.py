@@ -43,7 +43,8 @@ def is_heading_row(row: Sequence[Value]) -> bool:
 
 def flatten_headings(sheet: Sheet, choices: Choices) -> Sheet:
     """Return the sheet with each stacked heading written in its top row, and its lower rows emptied."""
-    rows, chosen_row = list(sheet.rows), choices.get_heading_row(sheet)
+    rows = list(sheet.rows)
+    chosen_row = choices.get_heading_row(sheet)
     for top, row in enumerate(rows):
         if not is_heading_row(row):
             continue

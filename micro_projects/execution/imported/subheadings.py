@@ -64,12 +64,15 @@ def parse_subheading(written: str) -> Subheading:
         values["batch"] = batch[0]
     rest = _BATCH.sub(" ", _YEAR.sub(" ", text))
     if (community := _COMMUNITY.search(rest)) and not _NOT_A_PLACE.search(community[1]):
-        values["community"], rest = community[1], rest.replace(community[0], "")
+        values["community"] = community[1]
+        rest = rest.replace(community[0], "")
     rest = _FILLER.sub("", rest)
     if is_kind(rest) and (len(rest) == 2 or rest.endswith("类")):  # zh only
-        values["kind"], rest = rest, ""
+        values["kind"] = rest
+        rest = ""
     elif is_stage(rest) and rest not in ("实施", "立项", "开展"):  # zh only
-        values["stage"], rest = rest, ""
+        values["stage"] = rest
+        rest = ""
     return Subheading(text, (ordinal.lastindex or 0) if ordinal else 0, values, bool(values) and not rest)
 
 

@@ -102,7 +102,8 @@ def _combine_words(first: str, second: str) -> str:
     return " ".join(prefix + suffix for prefix in first.split() for suffix in second.split())
 
 
-_MONEY, _WHEN = "金额 资金 经费 总额 额 价 款 款项 数", "时间 日期"  # zh only
+_MONEY = "金额 资金 经费 总额 额 价 款 款项 数"  # zh only
+_WHEN = "时间 日期"  # zh only
 _FUNDS = "金额 资金 经费 预算"  # zh only
 _BODY = "单位 单位名称 方 机构 主体 组织 商"  # zh only
 LEDGER = Table(

@@ -31,7 +31,8 @@ def compute_total(key: str, rows: Sequence[Row], total_rows: Sequence[tuple[Reco
         return Total(added, None)
     rank = max((record.total for record, _ in total_rows), key=_RANKS.index)
     records, amounts = zip(*(pair for pair in total_rows if pair[0].total == rank), strict=True)
-    stated, highest = Money.sum(amounts), max(amounts)
+    stated = Money.sum(amounts)
+    highest = max(amounts)
     # Subtotals and the grand total may all be labelled 合计.
     if stated != added and (highest == added or (len(amounts) > 2 and highest * 2 == stated)):
         stated = highest

@@ -59,10 +59,8 @@ def confirm_opening(code: str) -> Any:
         """Continue the project and return its URL."""
         terms = None
         if row.contracted:
-            contractor, retention = (
-                award_queries.contractor(form.contractor.data),
-                100 * (form.data.get("retention") or 0),
-            )
+            contractor = award_queries.contractor(form.contractor.data)
+            retention = 100 * (form.data.get("retention") or 0)
             terms = opening_actions.OpeningTerms(
                 contractor, form.number.data, form.signed_on.data, form.ends_on.data, retention
             )
@@ -80,7 +78,8 @@ def confirm_opening(code: str) -> Any:
 @allow("project.import")
 def withdraw_import(code: str) -> Any:
     """Withdraw a project that was imported by mistake."""
-    row, form = queries.get_by_code(code), WithdrawForm()
+    row = queries.get_by_code(code)
+    form = WithdrawForm()
     return handle_form(
         form,
         lambda at: actions.withdraw_import(get_actor(), row, form.reason.data, at),
@@ -107,7 +106,8 @@ def request_import_review(code: str) -> Any:
 @allow("project.review_import")
 def review_import(code: str) -> Any:
     """Approve a line as the reviewer, which posts its notice."""
-    row, form = queries.get_by_code(code), ReviewForm()
+    row = queries.get_by_code(code)
+    form = ReviewForm()
     return handle_form(
         form,
         lambda at: review_actions.approve_import(

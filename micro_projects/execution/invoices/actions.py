@@ -32,7 +32,8 @@ def register_invoice(
 ) -> None:
     """Store a new request's invoice with all that is known about its number. Raises `Refused` if it is in use."""
     file = db.session.get(File, request.file_id) if request.file_id else None
-    number, code = request.invoice_number, get_official_code(firm.credit_code)
+    number = request.invoice_number
+    code = get_official_code(firm.credit_code)
     identity = Identity(number, firm.name, details.issued_on if details else None, request.amount, code)
     for payment, _receipt in use_queries.list_uses(identity, file):
         if payment.id != request.id:

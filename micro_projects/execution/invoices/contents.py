@@ -14,7 +14,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.text import clean_line
 
-MAX_ITEMS, MAX_CHARACTERS = 200, 120
+MAX_ITEMS = 200
+MAX_CHARACTERS = 120
 HIGHEST_TAX_RATE = Fraction(17, 100)
 DIFFERENCES = {
     "number": N_("发票上的号码是%(value)s，和填的不一样。"),

@@ -50,7 +50,8 @@ def build_search_pattern(number: str) -> str:
 
 def is_same_number(one: str, other: str) -> bool:
     """Return whether two numbers agree apart from punctuation and leading zeros, or one is the other's tail."""
-    (letters, digits), (other_letters, other_digits) = split_number(one), split_number(other)
+    (letters, digits) = split_number(one)
+    (other_letters, other_digits) = split_number(other)
     short, long = sorted((digits, other_digits), key=len)
     if not short or letters != other_letters:
         return False

@@ -21,10 +21,15 @@ _AMOUNT = r"-?[0-9]{1,12}(?:\.[0-9]{1,2})?"
 _QR_CODE = re.compile(
     rf"01,[0-9]{{2}},([0-9]{{10}}|[0-9]{{12}})?,([0-9]{{20}}|[0-9]{{8}}),({_AMOUNT})?,([0-9-]{{8,10}})(?:,|$)"
 )
-_NUMBER, _CODE, _DATE = "发票号码:?", "发票代码:?", "开票日期:?"  # zh only
-_TOTAL, _SUMS = r"小写\)?:?|票价:", "^合计"  # zh only
-_NAME, _TAX_CODE = "(?<![目务])名称:", "识别号:"  # zh only
-_ITEMS, _AFTER_ITEMS = "^(?:项目|货物.*?)名称", "^(?:合计|小计|价税合计|¥)"  # zh only
+_NUMBER = "发票号码:?"  # zh only
+_CODE = "发票代码:?"  # zh only
+_DATE = "开票日期:?"  # zh only
+_TOTAL = r"小写\)?:?|票价:"  # zh only
+_SUMS = "^合计"  # zh only
+_NAME = "(?<![目务])名称:"  # zh only
+_TAX_CODE = "识别号:"  # zh only
+_ITEMS = "^(?:项目|货物.*?)名称"  # zh only
+_AFTER_ITEMS = "^(?:合计|小计|价税合计|¥)"  # zh only
 _CAPTION = "购买销售方信息密码区备注"  # zh only
 """The characters of the vertical captions beside the parties."""
 
@@ -44,7 +49,9 @@ def parse_qr_code(text: str) -> InvoiceContents | None:
     match = _QR_CODE.match(text.replace(" ", ""))
     if not match or not (issued_on := _parse_date(match[4])):
         return None
-    code, number, amount = match[1] or "", match[2], _parse_amount(match[3] or "")
+    code = match[1] or ""
+    number = match[2]
+    amount = _parse_amount(match[3] or "")
     if len(number) == 20:
         return InvoiceContents(number, issued_on, total=amount, source="qr")
     return InvoiceContents(number, issued_on, net=amount, code=code, source="qr")
@@ -158,7 +165,8 @@ class _Page:
 
     def _read_party(self, label: Sequence[Character], right_edge: float) -> tuple[str, str]:
         """Return the name after a label, which may wrap, and the tax code below it."""
-        end, size = label[-1], label[-1].height
+        end = label[-1]
+        size = label[-1].height
         below = (
             found
             for found in self.find_labels(_TAX_CODE)

@@ -19,8 +19,9 @@ from micro_projects.execution.bank.statements.xml_parser import Element, parse
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
-MOST_PARTS, LARGEST_PART = 400, 4 * 1024 * 1024
-"""Even an invoice with hundreds of lines has only a few dozen parts, none over a megabyte."""
+# Even an invoice with hundreds of lines has only a few dozen parts, none over a megabyte.
+MOST_PARTS = 400
+LARGEST_PART = 4 * 1024 * 1024
 NOT_AN_INVOICE = Refusal(
     "not_an_invoice",
     N_("这个文件里没有读出电子发票。"),

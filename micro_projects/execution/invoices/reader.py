@@ -30,8 +30,10 @@ from micro_projects.execution.invoices import page_parser, parser
 from micro_projects.execution.invoices.contents import InvoiceContents
 from micro_projects.kernel.refusal import Refused
 
-MAX_PAGES, MAX_CHARACTERS = 10, 20_000
-PAGE_PIXELS, PHOTO_PIXELS = 2000, 3000
+MAX_PAGES = 10
+MAX_CHARACTERS = 20_000
+PAGE_PIXELS = 2000
+PHOTO_PIXELS = 3000
 
 
 def read_electronic(body: bytes) -> tuple[InvoiceContents, bytes]:
@@ -104,7 +106,8 @@ def _read_xml_attachment(attachment: Any) -> bytes:
 def _list_characters(page: Any) -> list[page_parser.Character]:
     from pypdfium2.raw import FPDFText_GetUnicode
 
-    text_page, characters = page.get_textpage(), []
+    text_page = page.get_textpage()
+    characters = []
     for index in range(min(text_page.count_chars(), MAX_CHARACTERS)):
         left, bottom, right, top = text_page.get_charbox(index, loose=True)
         for text in normalize("NFKC", chr(FPDFText_GetUnicode(text_page, index))).strip():
@@ -117,7 +120,8 @@ def _load_libraries(file_format: str) -> None:
     for encoding in ("cp437", "gb18030", "utf-16", "utf-16-le", "utf-16-be"):
         codecs.lookup(encoding)
     if file_format == "PDF":
-        blank, buffer = import_module("pypdfium2").PdfDocument.new(), BytesIO()
+        blank = import_module("pypdfium2").PdfDocument.new()
+        buffer = BytesIO()
         blank.new_page(PAGE_PIXELS, 8)
         blank.save(buffer)
         read_pdf(buffer.getvalue())  # the libraries import some modules on first use
@@ -131,7 +135,9 @@ def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], bytes]:
     warnings.simplefilter("ignore")
     _load_libraries(job["format"])
     decoder.confine_process(job["cpu_seconds"], job["memory_bytes"])
-    body, answer, document = sys.stdin.buffer.read(), dict[str, Any](), b""
+    body = sys.stdin.buffer.read()
+    answer = dict[str, Any]()
+    document = b""
     if job["format"] == "PDF":
         contents, answer = read_pdf(body)
     elif job["format"] == "XML":
@@ -146,9 +152,11 @@ def main() -> None:
     try:
         answer, document = _run_job(json.loads(sys.argv[1]))
     except Refused as refused:
-        answer, document = {"refused": refused.refusal.code}, b""
+        answer = {"refused": refused.refusal.code}
+        document = b""
     except Exception as error:  # whatever went wrong, the invoice can still be typed
-        answer, document = {"error": repr(error)}, b""
+        answer = {"error": repr(error)}
+        document = b""
     sys.stdout.buffer.writelines([json.dumps(answer).encode(), b"\n", document])
     sys.stdout.buffer.flush()
 

@@ -73,7 +73,8 @@ def compare(details: InvoiceDetails, firm: tuple[str, str], number: str, amount:
 
     `firm` is the contractor's (name, credit code).
     """
-    parsed, (name, code) = details.said, firm
+    parsed = details.said
+    (name, code) = firm
     if parsed is not None:
         on_invoice, expected = (parsed.seller_code, code) if parsed.seller_code else (parsed.seller, name)
         seller_matches = invoice_number(on_invoice) == invoice_number(expected)

@@ -58,7 +58,8 @@ def read_invoice(body: bytes) -> Reading:
 def prepare_invoice(stream: IO[bytes]) -> StoredUpload:
     """Store an invoice or receipt with what could be read from it. A photo or PDF need not be readable."""
     body = stream.read(rules.MAX_PHOTO_BYTES + 1)
-    reading, file_format = read_invoice(body), _detect_format(body)
+    reading = read_invoice(body)
+    file_format = _detect_format(body)
     if file_format == "XML":
         require(reading.contents, NOT_AN_INVOICE)
         stored = uploads.prepare_as(OFD if reading.document.startswith(b"PK") else XML, reading.document)

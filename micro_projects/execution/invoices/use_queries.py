@@ -115,7 +115,8 @@ def _iter_invoiced(
         .order_by(PaymentRequest.id)
     )
     for payment, name, invoice, file in db.session.execute(query).all():
-        issued_on, code = invoice.right_day if invoice else None, get_official_code(payment.invoice_issuer)
+        issued_on = invoice.right_day if invoice else None
+        code = get_official_code(payment.invoice_issuer)
         stored = Identity(payment.invoice_number, name, issued_on, payment.amount, code)
         yield payment, stored, queries.InvoiceWithFile(invoice, file)
 

@@ -51,7 +51,8 @@ def complete_invoice(code: str, number: int) -> Any:
 @allow("project.complete_invoice")
 def correct_invoice(code: str, number: int) -> Any:
     """Show and handle the form for correcting a manually entered invoice date or tax."""
-    project, form = project_queries.project(code), CorrectInvoice()
+    project = project_queries.project(code)
+    form = CorrectInvoice()
     request = project_queries.payment(project.id, number)
 
     def apply_correction(at: datetime) -> None:

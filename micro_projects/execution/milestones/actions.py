@@ -70,7 +70,8 @@ def deliver(
     was_authorised = urgent_rules.is_before_stop(milestone.due_on, project.stopped_at, ZONE)
     require(project.purchase or was_authorised, urgent_rules.STOPPED)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
-    milestone.delivered_at, milestone.delivered_by = now, by.id
+    milestone.delivered_at = now
+    milestone.delivered_by = by.id
     milestone.inspected_at = milestone.inspected_by = None
     apply_transition(milestone, MILESTONE, "deliver", by=by, at=now, project=project.id)
     evidence = Evidence(milestone_id=milestone.id, by_id=by.id, at=now, text=text)
@@ -135,7 +136,8 @@ def mark_inspected(
 ) -> None:
     """Record that a milestone passed inspection. The caller checks permissions."""
     _record_check(by, milestone, "inspection", True, text, file_id, now)
-    milestone.inspected_at, milestone.inspected_by = now, by.id
+    milestone.inspected_at = now
+    milestone.inspected_by = by.id
     apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
 
 
@@ -177,7 +179,8 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     """Record and publish that an inspected milestone is verified. The caller checks permissions."""
     require_other_person(by, "verify", milestone)
     _record_check(by, milestone, "verification", True, text, None, now)
-    milestone.verified_at, milestone.verified_by = now, by.id
+    milestone.verified_at = now
+    milestone.verified_by = by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
     percent = queries.progress(milestone.contract_id)
     message = build_message(

@@ -82,7 +82,8 @@ def hand_in(evidence: Evidence) -> list[File]:
     """Attach the milestone's draft files to the submitted evidence, make them public and return them."""
     submitted = []
     for row, file in queries.draft_files(evidence.milestone_id):
-        row.evidence_id, file.public = evidence.id, True
+        row.evidence_id = evidence.id
+        file.public = True
         submitted.append(file)
     db.session.flush()
     return submitted

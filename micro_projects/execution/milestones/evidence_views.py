@@ -70,7 +70,8 @@ def deliver(code: str, number: int) -> Any:
 @allow("project.deliver")
 def add_file(code: str, number: int) -> Any:
     """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
-    project, form = queries.project(code), EvidenceForm()
+    project = queries.project(code)
+    form = EvidenceForm()
     milestone = queries.milestone(project.id, number)
     require_project_permission(project, "project.deliver")
 

@@ -92,7 +92,8 @@ def plan(
         *delivered_on.values(),
         *([today] if running else []),
     ]
-    begins, ends = contract.starts_on, max(contract.starts_on + timedelta(days=1), *days)
+    begins = contract.starts_on
+    ends = max(contract.starts_on + timedelta(days=1), *days)
     length = (ends - begins).days
 
     def get_position(day: date) -> float:
@@ -107,7 +108,8 @@ def plan(
             else None
         )
 
-    rows, previous_due = [], begins
+    rows = []
+    previous_due = begins
     for milestone in milestones:
         original_due = milestone.planned_on or milestone.due_on
         reached = delivered_on.get(milestone.id, today)

@@ -42,8 +42,10 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("project.read")
 def plan(code: str) -> Any:
     """Show a project's planned and actual timeline, pauses, variations and open tasks."""
-    page, at = page_queries.load_project_page(code), now()
-    project, contract = page.project, page.contract
+    page = page_queries.load_project_page(code)
+    at = now()
+    project = page.project
+    contract = page.contract
     milestones = queries.milestones(contract.id) if contract else []
     tasks = queries.list_open_tasks(project.id)
     held_ids = {task.ref_id for task in tasks if task.what == "deliver" and task.held_at}
@@ -73,7 +75,8 @@ def milestone(code: str, number: int) -> Any:
 
     With the `photo` query argument, show it under the contract in which that photo first appeared.
     """
-    page, photo = page_queries.load_project_page(code), request.args.get("photo")
+    page = page_queries.load_project_page(code)
+    photo = request.args.get("photo")
     milestone_row = milestone_queries.first_with(page.project.id, number, photo) if photo else None
     milestone_row = milestone_row or queries.milestone_of(page.contract.id if page.contract else 0, number)
     history = milestone_queries.history(milestone_row.id)
@@ -93,7 +96,8 @@ def milestone(code: str, number: int) -> Any:
 
 def _describe_milestone_steps(project: Project, milestone_row: Milestone) -> list[StepLine]:
     """Return who must deliver, inspect or verify a milestone next, or the reader's step to claim its payment."""
-    reader, is_verified = get_actor_or_none(), milestone_row.state == "verified"
+    reader = get_actor_or_none()
+    is_verified = milestone_row.state == "verified"
     if milestone_row.state == "dropped" or not (reader and reader.roles):
         return []
     steps = list_record_steps(project.code, project.place_id, project.path, now(), ["projects"])
@@ -140,7 +144,8 @@ def verify(code: str, number: int) -> Any:
 
 def _handle_check_form(code: str, number: int, step: str) -> Any:
     """Show or process the form for checking a milestone; `step` is "inspect" or "verify"."""
-    project, form = queries.project(code), Inspect() if step == "inspect" else Check()
+    project = queries.project(code)
+    form = Inspect() if step == "inspect" else Check()
     milestone_row = queries.milestone(project.id, number)
     record_version(milestone_queries.count_submissions(milestone_row.id))
     history = milestone_queries.history(milestone_row.id)
@@ -177,7 +182,8 @@ def _handle_check_form(code: str, number: int, step: str) -> Any:
 @allow("project.propose_variation")
 def vary(code: str) -> Any:
     """Show and handle the form for proposing a variation."""
-    project, form = queries.project(code), Vary()
+    project = queries.project(code)
+    form = Vary()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     contract = queries.contract(project.id)
     milestones = {item.id: item for item in (queries.milestones(contract.id) if contract else [])}
@@ -212,7 +218,8 @@ def vary(code: str) -> Any:
 @allow("project.decide_variation")
 def decide_variation(code: str) -> Any:
     """Show the open variation and handle the officer's confirmation of it."""
-    project, form = queries.project(code), Confirm()
+    project = queries.project(code)
+    form = Confirm()
     variation = queries.open_variation(project.id)
     awaits_council = variation is not None and variation.waits_for_council
     decidable = variation is not None and variation.state != "noticed" and not awaits_council
@@ -240,7 +247,8 @@ def decide_variation(code: str) -> Any:
 @allow("project.decide_variation")
 def refuse_variation(code: str) -> Any:
     """Show and handle the officer's form for rejecting the open variation."""
-    project, form = queries.project(code), Reason()
+    project = queries.project(code)
+    form = Reason()
     return handle_project_form(
         project,
         "project.decide_variation",

@@ -43,7 +43,9 @@ def list_resident_actions(page: ProjectPage, by: Actor | None, now: datetime) ->
 
     A visitor is offered what a resident could do, and signs in on the way.
     """
-    project, evaluation, actions = page.project, page.evaluation, {}
+    project = page.project
+    evaluation = page.evaluation
+    actions = {}
     entry_id = by.roll_entry(project.place_id) if by else None
     if by is None or entry_id is not None:
         if (
@@ -130,7 +132,9 @@ def _list_procurement_options(
 def _list_contract_options(
     page: ProjectPage, variation: Variation | None, by: Actor, now: datetime
 ) -> list[Option]:
-    project, termination, state = page.project, page.termination, page.project.state
+    project = page.project
+    termination = page.termination
+    state = page.project.state
     is_ending = termination is not None and termination.closed_at is None
     is_provider = page.contract is not None and parties.acts_for(by, project, page.contractor)
     has_started = (

@@ -51,7 +51,8 @@ def compute_claimable(project: OpenProject, scope: Scope) -> Money:
 
 def _compute_holdback(project: OpenProject, scope: Scope) -> Money:
     """Return what stays unpaid to cover a late penalty. Only work accepted late needs further queries."""
-    contract, now = project.contract, scope.now
+    contract = project.contract
+    now = scope.now
     if project.row.state in rules.REPORTED:
         return compute_penalty_holdback(contract.amount, contract.penalty, contract.penalty_most)
     if not contract.penalty or (contract.presented_at or now) < midnight(contract.ends_on, ZONE, 1):
@@ -84,7 +85,8 @@ def _load_repairs(scope: Scope) -> dict[int, list[tuple[int, int, Money]]]:
 
 def list_claim_steps(finder: PeopleFinder, project: OpenProject, claimable: Money) -> Iterator[NextStep]:
     """Yield the claims for which no task is open, including those after a returned request."""
-    row, page = project.row, project.build_link("projects.request_payment")
+    row = project.row
+    page = project.build_link("projects.request_payment")
     repeated = {task.contract_id for task in project.tasks if task.what == "request_again"}
     if claimable and project.contract.id not in repeated:
         step = NextStep("payment.request", project.record, CLAIM, page, {"amount": claimable})
@@ -118,7 +120,8 @@ def list_claim_steps(finder: PeopleFinder, project: OpenProject, claimable: Mone
 def _list_repair_claims(finder: PeopleFinder, project: OpenProject) -> Iterator[NextStep]:
     """Yield what repairing companies may still request after a first request. It lapses if they do not."""
     unclaimed = {task.ref_id for task in project.tasks if task.what == "mend"}
-    page, roles = project.build_link("projects.request_payment"), frozenset({"repairer"})
+    page = project.build_link("projects.request_payment")
+    roles = frozenset({"repairer"})
     for order_id, person_id, amount in finder.scope.load_once(_load_repairs)[project.row.id]:
         if amount and order_id not in unclaimed:
             people = finder.find_holders(project, frozenset({"contractor"})) & {person_id}

@@ -39,7 +39,8 @@ from micro_projects.kernel.refusal import N_
 NO_SUPERVISOR = N_("要先有居民监督员。")
 SUPERVISOR_AWAY = N_("监督员现在不能办理，到期后由别人接替。")
 REACH_PROVIDER = N_("更换经办人，或改由工作人员代录")
-OFFICER, WORKER = frozenset({"officer"}), frozenset({"worker"})
+OFFICER = frozenset({"officer"})
+WORKER = frozenset({"worker"})
 
 
 class PeopleFinder:
@@ -163,7 +164,8 @@ class PeopleFinder:
 
     def has_wrong_buyer(self, project: OpenProject, task: Any) -> bool:
         """Return whether an invoice of the task's payment is made out to somebody else than the paying body."""
-        names, path = self._buyers[task.payment_id], self.scope.paths[project.record.place_id]
+        names = self._buyers[task.payment_id]
+        path = self.scope.paths[project.record.place_id]
         return not all(check_buyer(name, self._paying_bodies[path]).met for name in names)
 
     @cached_property

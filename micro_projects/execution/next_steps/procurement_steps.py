@@ -13,7 +13,8 @@ from micro_projects.execution.project import interest_queries
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_
 
-QUOTE, ENTER_QUOTATION = N_("提交密封报价"), N_("代录纸质报价")
+QUOTE = N_("提交密封报价")
+ENTER_QUOTATION = N_("代录纸质报价")
 REINVITE = N_("没有可以中选的报价：再邀请一次")
 RESCOPE = N_("没有可以中选的报价：调整内容或金额")
 
@@ -34,11 +35,13 @@ def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: Any) -> I
         optional=True,
     )
     yield replace(step, people=finder.find_holders(project, roles) & invited)
-    actors, path = finder.scope.actors, finder.scope.paths[project.record.place_id]
+    actors = finder.scope.actors
+    path = finder.scope.paths[project.record.place_id]
     if task.method == "single" and any(
         finder.bidders[key] and key in actors and actors[key].holds(roles, path) for key in invited
     ):
-        clerks, page = WORKER | OFFICER, project.build_link("projects.enter_quotation")
+        clerks = WORKER | OFFICER
+        page = project.build_link("projects.enter_quotation")
         yield replace(
             step,
             name="project.enter_quotation",

@@ -206,7 +206,8 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
 @built_once
 def _select_tasks(project_ids: Sequence[int]) -> Executable:
     """Select the open tasks, each with the fields of the record that it concerns."""
-    task, payment = ProjectTask, PaymentRequest
+    task = ProjectTask
+    payment = PaymentRequest
 
     def refers_to(model: Any, *kinds: str) -> ColumnElement[bool]:
         return and_(task.what.in_(kinds), model.id == task.ref_id)
@@ -296,8 +297,10 @@ def _select_contracts(project_ids: Sequence[int]) -> Executable:
             model.project_id == Contract.project_id, model.contract_id == Contract.id
         )
 
-    planned, varied = select_sum(Milestone, Milestone.amount), select_sum(Variation, Variation.amount)
-    is_verified, is_effective = Milestone.state == "verified", Variation.state == "effective"
+    planned = select_sum(Milestone, Milestone.amount)
+    varied = select_sum(Variation, Variation.amount)
+    is_verified = Milestone.state == "verified"
+    is_effective = Variation.state == "effective"
     is_pending_cut = Variation.state.in_(queries.OPEN_VARIATIONS) & (Variation.amount < ZERO)
     requested = select_sum(payment, payment.amount).where(payment.state.not_in(queries.VOID_PAYMENTS))
     columns: dict[str, Any] = {

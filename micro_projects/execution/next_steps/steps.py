@@ -38,7 +38,8 @@ STOP = N_("议事会没有追认：提请终止，退回资金")
 UNDO = N_("重新表决没有通过：提请终止；只涉及变更的，也可以撤销变更")
 WRONG_BUYER = N_("发票的购买方不对：退回请款，重开发票")
 AWAIT_NOTICE = N_("等公示生效")
-NOT_STARTED, PAUSED = N_("还没有登记开始实施。"), N_("项目暂停实施。")
+NOT_STARTED = N_("还没有登记开始实施。")
+PAUSED = N_("项目暂停实施。")
 PAYMENT_HELD = N_("居民监督员暂缓了付款，要先答复发现事项。")
 STILL_HEARING = N_("承接单位还可以说明情况。")
 DISPUTED = N_("对决算的不同意见还没有了结。")
@@ -62,7 +63,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
     """Return the steps of the scope's projects. The fact `task` of a step is the id of its `ProjectTask`."""
     if scope.viewer and not scope.viewer.roles & _ROLES:
         return []
-    projects, finder = scope.load_once(load_open_projects), PeopleFinder(scope)
+    projects = scope.load_once(load_open_projects)
+    finder = PeopleFinder(scope)
     awarding = [project for project in projects if any(task.what == "award" for task in project.tasks)]
     choices = load_award_choices(
         {project.row.id: project.get_related(*interest_queries.PROPOSERS) for project in awarding}, scope.now
@@ -89,10 +91,8 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
         elif (task.what == "release_payment" or is_reimbursing(project, task)) and finder.has_wrong_buyer(
             project, task
         ):
-            page, roles = (
-                project.build_link("projects.return_payment", number=task.number),
-                frozenset({"finance"}),
-            )
+            page = project.build_link("projects.return_payment", number=task.number)
+            roles = frozenset({"finance"})
             yield NextStep(
                 "payment.return",
                 project.record,
@@ -143,10 +143,13 @@ def list_awaited_motions(scope: Scope) -> list[AwaitedMotion]:
 
 def _build_task_step(project: OpenProject, task: Any, claimable: Money, scope: Scope) -> NextStep:
     """Return a task's step, without its people."""
-    row, what = project.row, task.what
-    label, endpoint = LABELS[what], STEPS[what].endpoint
+    row = project.row
+    what = task.what
+    label = LABELS[what]
+    endpoint = STEPS[what].endpoint
     if what == "settle" and row.purchase:
-        label, endpoint = N_("报销并决算"), "projects.settle_purchase"
+        label = N_("报销并决算")
+        endpoint = "projects.settle_purchase"
     elif what in rules.ASKS and row.purchase:
         endpoint = "projects.claim_receipts"
     elif what == "start" and row.by_kind and row.kind != "works":
@@ -166,7 +169,8 @@ def _build_task_step(project: OpenProject, task: Any, claimable: Money, scope: S
 
 
 def _list_obstacles(project: OpenProject, task: Any, now: datetime) -> Iterator[str]:
-    row, what = project.row, task.what
+    row = project.row
+    what = task.what
     yield from (OBSTACLES[name] for name in STEPS[what].waits_for if getattr(row, name))
     if task.hear_until and now < task.hear_until:
         yield STILL_HEARING
@@ -191,7 +195,8 @@ def _list_obstacles(project: OpenProject, task: Any, now: datetime) -> Iterator[
 
 def _find_earliest_time(project: OpenProject, task: Any, claimable: Money, scope: Scope) -> datetime | None:
     """Return the time before which a task's action is refused, if there is one."""
-    row, times = project.row, [task.opens_at, task.hear_until]
+    row = project.row
+    times = [task.opens_at, task.hear_until]
     if task.what in ("settle", "terminate_officer"):
         times += [other.due_at for other in project.tasks if other.what in rules.ASKS]
     if task.what == "settle":
@@ -215,7 +220,8 @@ def _assign_step(finder: PeopleFinder, project: OpenProject, task: Any, step: Ne
     if task.holder == "contractor":
         yield from _assign_to_provider(finder, project, task, step)
         return
-    barred, permitted = finder.find_barred(project, task), get_roles(STEPS[task.what].permission)
+    barred = finder.find_barred(project, task)
+    permitted = get_roles(STEPS[task.what].permission)
     if task.what == "verify_payment" and not project.row.purchase:
         permitted -= OFFICER
     signs = (
@@ -276,6 +282,7 @@ def _add_way_out(finder: PeopleFinder, project: OpenProject, task: Any, step: Ne
     if task.holder == "supervisor" and not step.blocked:
         return replace(step, blocked=(SUPERVISOR_AWAY,), not_before=task.due_at)
     if task.what == "purchase" and finder.find_holders(project, WORKER):
-        what, page = N_("社区工作者都要回避，改为邀请报价"), project.build_link("projects.procure")
+        what = N_("社区工作者都要回避，改为邀请报价")
+        page = project.build_link("projects.procure")
         return replace(step, remedy=Remedy(what, page, OFFICER, finder.find_holders(project, OFFICER)))
     return step

@@ -153,7 +153,8 @@ def forward_request(by: Actor, project: Project, request: PaymentRequest, now: d
     if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
         return
     due = place_queries.due_after(now, get_ruleset(project).verify_days)
-    title, holder = str(request.number), "officer" if project.purchase else "worker"
+    title = str(request.number)
+    holder = "officer" if project.purchase else "worker"
     task_actions.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
@@ -186,7 +187,8 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     require_apart_from_payee(by, project, request, now)
     people_actions.require_independent_signer(by, now)
     PAYMENT.target(request.state, "verify")
-    request.verified_by, request.verified_at = by.id, now
+    request.verified_by = by.id
+    request.verified_at = now
     apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
     task_actions.complete_task(project, "verify_payment", now, request.id)
     due = max(request.due_at, place_queries.due_after(now, get_ruleset(project).verify_days))
@@ -232,7 +234,8 @@ def release_payment(
     if project.purchase and project.state == "settling":
         notice_actions.require_gate(project.ref, "E3", now)
     budget_code_actions.store_inherited_codes(by, project, request, now)
-    request.released_by, request.released_at = by.id, now
+    request.released_by = by.id
+    request.released_at = now
     apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
     task_actions.complete_task(project, "release_payment", now, request.id)
     params = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}

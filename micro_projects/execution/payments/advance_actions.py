@@ -62,13 +62,16 @@ def may_record(by: Actor, project: Project, now: datetime) -> bool:
 
 def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Money:
     """Recompute and return the advance still owed after part of it came back; close the task if none is left."""
-    total, repaid = unearned(contract), debt_queries.sum_repaid(contract.id)
+    total = unearned(contract)
+    repaid = debt_queries.sum_repaid(contract.id)
     if contract.ended_at is None:
         termination = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
-        termination.reclaim, termination.reclaimed_at = total, now if repaid and repaid == total else None
+        termination.reclaim = total
+        termination.reclaimed_at = now if repaid and repaid == total else None
     elif repaid == total:
         owed = db.session.get_one(AdvanceOwed, contract.id)
-        owed.returned_at, owed.recorded_by = now, by.id
+        owed.returned_at = now
+        owed.recorded_by = by.id
     db.session.flush()
     debt_actions.follow_reduction(by, project, contract, now)
     return total - repaid

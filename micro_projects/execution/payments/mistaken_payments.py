@@ -20,7 +20,8 @@ def not_owed() -> ColumnElement[bool]:
 
     Advances that were demanded back are excluded. The order of the audit trail decides which came first.
     """
-    reversal_entry, end_entry = get_alias(AuditEntry, "reversed"), get_alias(AuditEntry, "over")
+    reversal_entry = get_alias(AuditEntry, "reversed")
+    end_entry = get_alias(AuditEntry, "over")
     reversed_after_end = exists().where(
         reversal_entry.subject_id == PaymentRequest.id,
         reversal_entry.act == "payment.reverse",

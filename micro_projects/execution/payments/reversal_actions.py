@@ -185,18 +185,19 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     people_actions.require_independent_signer(by, now)
     reversal = _require_decidable_reversal(by, project, request, now)
     _require_reversible(project, request, reversal.cause, now)
-    contract, from_retention = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
+    contract = db.session.get_one(Contract, request.contract_id)
+    from_retention = request.kind in KEPT
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
     owed_before = claims.owed(contract)
-    reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
+    reversal.decided_by = by.id
+    reversal.decided_at = now
+    reversal.confirmed = True
     apply_transition(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
     task_actions.complete_task(project, "confirm_reversal", now, request.id)
     contract_over = not from_retention and conditions.is_contract_over(project, contract)
     spare = request.amount - (claims.owed(contract) - owed_before) if contract_over else ZERO
-    message, facts = (
-        _build_reversal_message(project, request, reversal.cause, spare),
-        _build_log_facts(project, request, reversal),
-    )
+    message = _build_reversal_message(project, request, reversal.cause, spare)
+    facts = _build_log_facts(project, request, reversal)
     project_actions.reverse(
         by,
         project.subject,
@@ -273,12 +274,10 @@ def decline_reversal(
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     reversal = _require_decidable_reversal(by, project, request, now)
     require(reason.strip(), refusals.REASON_NEEDED)
-    reversal.decided_by, reversal.decided_at, reversal.confirmed, reversal.decided_reason = (
-        by.id,
-        now,
-        False,
-        reason,
-    )
+    reversal.decided_by = by.id
+    reversal.decided_at = now
+    reversal.confirmed = False
+    reversal.decided_reason = reason
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
     task_actions.complete_task(project, "confirm_reversal", now, request.id)

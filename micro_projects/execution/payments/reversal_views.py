@@ -25,7 +25,8 @@ from micro_projects.web.context import get_actor
 @allow("project.propose_reversal")
 def reverse(code: str, number: int) -> Any:
     """Show and handle finance's form for proposing to reverse a payment that came back."""
-    project, form = queries.project(code), Reverse()
+    project = queries.project(code)
+    form = Reverse()
     payment = queries.payment(project.id, number)
     require(payment.state == "released", refusals.NOT_RELEASED)
     by_payee = causes(payment.kind)["mistake"]
@@ -35,7 +36,8 @@ def reverse(code: str, number: int) -> Any:
     if status.state != "sent" or request.form.get("cause") == "unsent":  # the action explains a refusal
         label = causes(payment.kind)["unsent"]
         form.cause.choices.insert(0, SelectChoice("unsent", _(label)))
-        form.cause.label.text, form.reason.description = _("为什么冲回"), _("会公开。")
+        form.cause.label.text = _("为什么冲回")
+        form.reason.description = _("会公开。")
         lede = _("钱从未付出，或者已经回到账上时办理。再由另一个人看过账户、确认以后，账目才改，并公开。")
     if status.state == "unsent" and request.method != "POST":
         form.cause.data = "unsent"
@@ -57,7 +59,8 @@ def reverse(code: str, number: int) -> Any:
 @allow("project.confirm_reversal")
 def confirm_reversal(code: str, number: int) -> Any:
     """Show and handle the second person's confirmation of a payment reversal."""
-    project, form = queries.project(code), Confirm()
+    project = queries.project(code)
+    form = Confirm()
     payment = queries.payment(project.id, number)
     reversal = payment_queries.reversal(payment.id)
     return handle_project_form(
@@ -82,7 +85,8 @@ def confirm_reversal(code: str, number: int) -> Any:
 @allow("project.confirm_reversal")
 def decline_reversal(code: str, number: int) -> Any:
     """Show and handle the form for rejecting a proposed payment reversal."""
-    project, form = queries.project(code), Reason()
+    project = queries.project(code)
+    form = Reason()
     payment = queries.payment(project.id, number)
     reversal = payment_queries.reversal(payment.id)
     return handle_project_form(

@@ -61,7 +61,8 @@ from micro_projects.web.preview import publish
 @allow("project.read")
 def payments(code: str) -> Any:
     """List a project's payment requests in order."""
-    project_page, after = page_queries.load_project_page(code), paging.after_id()
+    project_page = page_queries.load_project_page(code)
+    after = paging.after_id()
     rows = page_queries.payments(project_page.project.id, after, paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.request.number)
     list_url = url_for("projects.payments", code=code)
@@ -272,7 +273,8 @@ def request_payment(code: str) -> Any:
             project, form.invoice.prepared, form.number.data or _("发票"), at, public=False
         )
         issuer = form.issuer.data if "issuer" in form else payee_code
-        amount, invoice = form.amount.data or ZERO, (issuer, form.number.data or "")
+        amount = form.amount.data or ZERO
+        invoice = (issuer, form.number.data or "")
         actions.request_payment(
             get_actor(),
             project,
@@ -413,7 +415,8 @@ def release_payment(code: str, number: int) -> Any:
 @allow("project.return_payment")
 def return_payment(code: str, number: int) -> Any:
     """Show and handle the form for returning a payment request to the contractor."""
-    project, form = queries.project(code), Reason()
+    project = queries.project(code)
+    form = Reason()
     require(
         get_actor().roles & {*actions.get_verifying_roles(project), "supervisor", "finance"},
         NOT_ALLOWED,

@@ -181,7 +181,8 @@ def _create_invitation(
     Raises `Refused` if the quoting period is too short or a required reason is missing.
     """
     require(project.stopped_at is None, urgent_rules.STOPPED)
-    ruleset, procurement_method = get_ruleset(project), method(project)
+    ruleset = get_ruleset(project)
+    procurement_method = method(project)
     require(procurement_method == "several" or text.strip(), refusals.REASON_NEEDED)
     require(opens_at > now, refusals.OPENS_TOO_SOON)
     earliest_opening = get_earliest_opening(project, now)
@@ -319,8 +320,10 @@ def seal_quotation(
     if quotation is None:
         quotation = Quotation(procurement_id=invitation.id, contractor_id=firm.id)
         db.session.add(quotation)
-    quotation.sealed, quotation.receipt = sealing.seal(invitation.public_key, content), content.receipt()
-    quotation.at, quotation.withdrawn_at = now, None
+    quotation.sealed = sealing.seal(invitation.public_key, content)
+    quotation.receipt = content.receipt()
+    quotation.at = now
+    quotation.withdrawn_at = None
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.quote", project.ref, now, number=invitation.number)
     return quotation
@@ -335,14 +338,13 @@ def require_not_suspended(firm: Contractor, now: datetime) -> None:
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """Withdraw the bidder's quotation before the opening, erasing its content."""
     permit(by, "project.quote", project.place_id, project.path)
-    invitation, contractor = (
-        _require_open_invitation(project, now, refusals.WITHDRAWING_OVER),
-        get_represented_contractor(by),
-    )
+    invitation = _require_open_invitation(project, now, refusals.WITHDRAWING_OVER)
+    contractor = get_represented_contractor(by)
     quotation = award_queries.own_quotation(invitation.id, contractor.id)
     require(quotation is not None and quotation.sealed is not None, refusals.NOT_QUOTED)
     assert quotation is not None
-    quotation.sealed, quotation.withdrawn_at = None, now
+    quotation.sealed = None
+    quotation.withdrawn_at = now
     db.session.flush()
     audit_trail.write_audit_entry(
         by, "project.withdraw_quotation", project.ref, now, number=invitation.number

@@ -199,7 +199,8 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     needs_correction = project.urgent_start and outcome == "fact"  # the notice still holds its payments
     if project.state != "terminated" and queries.contract(project.id) is not None and not needs_correction:
         return
-    current_award, is_terminated = award_queries.award(project.id), project.state == "terminated"
+    current_award = award_queries.award(project.id)
+    is_terminated = project.state == "terminated"
     if current_award is None or not is_latest_notice(notice, project):
         invitation = _find_valid_invitation(project, notice)
         if outcome != "procedure" or invitation is None:
@@ -218,7 +219,8 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
         _open_urgent_signing_task(project, now)
         return
     if outcome == "procedure":
-        invitation.void_at, invitation.void_why = now, outcome
+        invitation.void_at = now
+        invitation.void_why = outcome
     cancel_award(by, project, current_award, notice.code, now)
     message = build_message(
         CANCELLED_FOR_GOOD if is_terminated else CANCELLED, code=project.code, title=project.title
@@ -254,7 +256,8 @@ def _find_valid_invitation(project: Project, notice: Notice) -> Procurement | No
 
 def _void_quotations(project: Project, invitation: Procurement, now: datetime) -> None:
     """Void an invitation's quotations on procedural grounds and publish that."""
-    invitation.void_at, invitation.void_why = now, "procedure"
+    invitation.void_at = now
+    invitation.void_why = "procedure"
     db.session.flush()
     message = build_message(VOID, code=project.code, title=project.title, number=invitation.number)
     disclose(project, "quotations_void", message, now, {"number": invitation.number, "why": "procedure"})
@@ -262,7 +265,8 @@ def _void_quotations(project: Project, invitation: Procurement, now: datetime) -
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:
     """Cancel an award and, unless the project is terminated, reopen the officer's task to award it."""
-    made.cancelled_at, made.cancelled_reason = now, reason
+    made.cancelled_at = now
+    made.cancelled_reason = reason
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.cancel_award", project.ref, now, award=made.id)
     task_actions.complete_task(project, "contract", now)

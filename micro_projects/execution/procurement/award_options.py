@@ -69,7 +69,8 @@ def load_award_choices(proposers: Mapping[int, set[int]], now: datetime) -> dict
             ties[tie.procurement_id].append(
                 procurement_rules.Tie(tie.contractor_id, tie.why, tie.other_id, tie.person_id)
             )
-    choices, load_calendar = {}, cache(place_queries.calendar)
+    choices = {}
+    load_calendar = cache(place_queries.calendar)
     for invitation, rows in bids.items():
         ruleset = Ruleset.thawed(rows[0].pack_json.encode())
         cut_short = invitation.method == "several" and is_cut_short(

@@ -48,7 +48,8 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     require_unblocked(project, "open")
     quotations = queries.sealed(invitation.id)
     contents = _decrypt_quotations(invitation, quotations)
-    invitation.opened_at, invitation.opened_by = now, by.id
+    invitation.opened_at = now
+    invitation.opened_by = by.id
     db.session.flush()
     sealing.destroy_once_opened(invitation.public_key)
     task_actions.complete_task(project, "open", now)
@@ -57,7 +58,8 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     )
     audit_trail.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quotations))
     if contents is None:
-        invitation.void_at, invitation.void_why = now, "unreadable"
+        invitation.void_at = now
+        invitation.void_why = "unreadable"
         db.session.flush()
         facts = {"number": invitation.number, "why": invitation.void_why}
         disclose(
@@ -69,8 +71,11 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
         )
         return invitation
     for (quotation, _), content in zip(quotations, contents, strict=True):
-        quotation.sealed, quotation.salt = None, content.salt
-        quotation.amount, quotation.days, quotation.text = content.amount, content.days or None, content.text
+        quotation.sealed = None
+        quotation.salt = content.salt
+        quotation.amount = content.amount
+        quotation.days = content.days or None
+        quotation.text = content.text
     db.session.flush()
     _disclose_opening(project, invitation, [contractor for _, contractor in quotations], contents, now)
     return invitation

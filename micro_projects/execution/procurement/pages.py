@@ -103,7 +103,8 @@ def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dic
     """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
     or supervises the project.
     """
-    reason, contractor = _(rules.WHYS[tie.why]), contractors[tie.contractor_id].name
+    reason = _(rules.WHYS[tie.why])
+    contractor = contractors[tie.contractor_id].name
     if tie.other_id is not None:
         return str(
             _(

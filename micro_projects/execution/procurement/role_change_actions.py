@@ -27,7 +27,8 @@ MOST_ASKED = 3
 
 def record_new_holder_conflicts(holding: RoleHolding, now: datetime) -> None:
     """Record a new role holder's conflicts of interest with contractors that won awards in their area."""
-    person_id, role = holding.person_id, holding.role
+    person_id = holding.person_id
+    role = holding.role
     ties = conflict_queries.own_ties(person_id, role, now) if role in conflict_queries.OFFICES else []
     if not ties:
         return

@@ -122,7 +122,8 @@ def independent(bidders: Sequence[int], found: Sequence[Tie]) -> int:
     group = {bidder: bidder for bidder in bidders}
     for tie in found:
         if tie.other is not None and tie.firm in group and tie.other in group:
-            target_group, merged_group = group[tie.firm], group[tie.other]
+            target_group = group[tie.firm]
+            merged_group = group[tie.other]
             group = {
                 bidder: target_group if current_group == merged_group else current_group
                 for bidder, current_group in group.items()

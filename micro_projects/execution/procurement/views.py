@@ -52,7 +52,8 @@ def procurement(code: str) -> Any:
     """Show a project's invitation to quote and, once opened, the comparison of quotations."""
     by = get_actor_or_none()
     project_page = page_queries.load_project_page(code, by.id if by else 0)
-    project, invitation = project_page.project, project_page.procurement
+    project = project_page.project
+    invitation = project_page.procurement
     comparison = pages.comparison(invitation)
     winner = project_page.contractor.name if project_page.contractor else ""
     lede = pages.lede(
@@ -105,8 +106,10 @@ def _load_ready_steps(project: Project) -> dict[str, bool]:
 def procure(code: str) -> Any:
     """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
-    ruleset, form = get_ruleset(project), _build_invitation_form(project)
-    amount, single = actions.get_budget(project), actions.method(project) == "single"
+    ruleset = get_ruleset(project)
+    form = _build_invitation_form(project)
+    amount = actions.get_budget(project)
+    single = actions.method(project) == "single"
     return handle_project_form(
         project,
         "project.procure",
@@ -133,7 +136,8 @@ def _build_invitation_form(project: Project) -> Invite:
     """Return the form for an invitation to quote, prefilled from the previous invitation or else the approved
     proposal.
     """
-    previous, ruleset = award_queries.procurement(project.id), get_ruleset(project)
+    previous = award_queries.procurement(project.id)
+    ruleset = get_ruleset(project)
     if previous is not None and previous.source:  # an award made elsewhere has no requirements to reuse
         previous = None
     version = proposal_queries.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
@@ -188,10 +192,13 @@ def quote(code: str) -> Any:
 
     The plaintext is never stored: the pages carry it between steps and POST responses are not saved.
     """
-    project, form, by = queries.project(code), Quote(), get_actor()
+    project = queries.project(code)
+    form = Quote()
+    by = get_actor()
     require(may(by, "project.quote", project.place_id, project.path), NOT_ALLOWED)
     require(project.state == "procuring", WRONG_STATE)
-    invitation, contractor = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
+    invitation = award_queries.procurement(project.id)
+    contractor = award_queries.contractor_of(by.id)
     own_quotation = procurement_queries.of_bidder(by, invitation)
     record_version(_get_form_version(invitation))
     context: dict[str, Any] = {
@@ -220,7 +227,9 @@ def quote(code: str) -> Any:
         return render_page()
     if not form.validate():
         return render_page(), 422
-    amount, days, text = form.amount.data or ZERO, form.days.data or 0, form.text.data or ""
+    amount = form.amount.data or ZERO
+    days = form.days.data or 0
+    text = form.text.data or ""
     try:
         if SEEN not in request.form:
             require_unchanged(_get_form_version(invitation))
@@ -288,7 +297,8 @@ def open_quotations(code: str) -> Any:
 @allow("project.award")
 def award(code: str) -> Any:
     """Show and handle the officer's form for choosing the winning quotation."""
-    project, form = queries.project(code), AwardForm()
+    project = queries.project(code)
+    form = AwardForm()
     invitation = award_queries.procurement(project.id)
     opened = invitation is not None and invitation.opened_at is not None
     quotations = award_queries.quotations(invitation.id) if invitation and opened else []
@@ -325,7 +335,8 @@ def award(code: str) -> Any:
 @allow("project.rescope")
 def rescope(code: str) -> Any:
     """Show and handle the form for proposing a changed scope or more money before the contract."""
-    project, form = queries.project(code), Rescope()
+    project = queries.project(code)
+    form = Rescope()
     if not form.is_submitted():
         choice = load_award_choices({project.id: hook_queries.proposers(project)}, now()).get(project.id)
         form.amount.data = choice.shortfall if choice else None

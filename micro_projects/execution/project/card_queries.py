@@ -45,7 +45,8 @@ class ProjectFilter:
 
 def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for what the cards of a community's projects show."""
-    before_photo, after_photo = aliased(File), aliased(File)
+    before_photo = aliased(File)
+    after_photo = aliased(File)
     acceptance = select(func.max(Acceptance.id)).where(Acceptance.project_id == Project.id).correlate(Project)
     progress = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
         Milestone.contract_id == Contract.id, Milestone.state == "verified"

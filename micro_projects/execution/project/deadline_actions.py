@@ -62,7 +62,8 @@ def is_impossible(project: Project, task: ProjectTask, now: datetime) -> bool:
 
 def hold_deadline(by: Actor, project: Project, task: ProjectTask, now: datetime) -> None:
     """Take away a task's deadline instead of publishing it as missed."""
-    task.held_at, task.due_at = task.due_at, None
+    task.held_at = task.due_at
+    task.due_at = None
     audit_trail.write_audit_entry(by, "project.limit_anew", project.ref, now, what=task.what)
 
 
@@ -90,7 +91,8 @@ def restart_deadline(by: Actor, project: Project, task: ProjectTask, now: dateti
         return
     if task.what == "deliver":
         # The gap between the two tasks is the time that does not count towards the penalty.
-        milestone, task.met_at = db.session.get_one(Milestone, task.ref_id), now
+        milestone = db.session.get_one(Milestone, task.ref_id)
+        task.met_at = now
         due = move_milestone(project, milestone, now.astimezone(ZONE).date())
         db.session.flush()
         task_actions.open_task(
@@ -106,5 +108,6 @@ def restart_deadline(by: Actor, project: Project, task: ProjectTask, now: dateti
 def move_milestone(project: Project, milestone: Milestone, day: date) -> datetime:
     """Postpone a milestone to `day`, if that is later, and return the deadline for delivering it."""
     if day > milestone.due_on:
-        milestone.planned_on, milestone.due_on = milestone.planned_on or milestone.due_on, day
+        milestone.planned_on = milestone.planned_on or milestone.due_on
+        milestone.due_on = day
     return task_actions.get_report_deadline(project, milestone.due_on, "deliver")

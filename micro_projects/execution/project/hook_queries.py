@@ -74,7 +74,8 @@ def _has_tie_to_winner(person_filter: ColumnElement[bool]) -> ColumnElement[bool
     """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `person_filter` exists
     with the bidder awarded the outer query's `Project`.
     """
-    award, invitation = get_alias(Award, "won"), get_alias(Procurement, "invited")
+    award = get_alias(Award, "won")
+    invitation = get_alias(Procurement, "invited")
     return exists().where(
         award.project_id == Project.id,
         award.cancelled_at.is_(None),

@@ -85,7 +85,8 @@ def select_interests(project_ids: Sequence[int] | Select[int]) -> list[Select[*t
 def _select_housemates(people: Select[*tuple[Any, ...]], reason: str) -> Select[*tuple[Any, ...]]:
     """Select the other members of the households of `people`."""
     project_id, _reason, person_id = people.selected_columns
-    own, other = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
+    own = get_alias(RollEntry, "mine")
+    other = get_alias(RollEntry, "theirs")
     return people.with_only_columns(project_id, literal(reason), other.person_id).where(
         own.person_id == person_id,
         own.household != "",

@@ -103,7 +103,8 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     if deadline_actions.is_impossible(project, wait, now):
         _hold_task(by, project, wait, now)
         return
-    due, wait.overdue_at = wait.due_at, now
+    due = wait.due_at
+    wait.overdue_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     held_by = rules.held_by(wait.what, wait.holder, project.purchase)
@@ -161,7 +162,8 @@ def _notify_of_expired_role(project: Project, representative_ids: set[int], now:
 
 def _extend_for_new_holidays(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
     """Extend a contractor's response deadline for holidays added since it was set; return whether it moved."""
-    ruleset, is_termination = get_ruleset(project), task.what == "hear_firm"
+    ruleset = get_ruleset(project)
+    is_termination = task.what == "hear_firm"
     new_deadline = place_queries.due_after(
         task.since, ruleset.answer_days if is_termination else reply_days(ruleset.settle_days)
     )
@@ -260,7 +262,9 @@ def _reassign_escalated_task(by: Actor, project: Project, task: ProjectTask, now
     until = db.session.scalar(escalation_query) if task.holder == "council" else None
     if until is None:
         return False
-    moved, task.holder, task.due_at = until != task.due_at, "officer", until
+    moved = until != task.due_at
+    task.holder = "officer"
+    task.due_at = until
     audit_trail.write_audit_entry(
         by, "project.limit_anew", project.ref, now, what=task.what, until=until.isoformat()
     )
@@ -325,7 +329,8 @@ def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask
     if not unclaimed:
         task_actions.complete_task(project, task.what, now, task.ref_id)
         return
-    task.overdue_at, task.due_at = now, None
+    task.overdue_at = now
+    task.due_at = None
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=task.what, holder=task.holder)
     contractor = db.session.get_one(Contractor, contract.contractor_id)

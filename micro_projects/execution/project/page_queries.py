@@ -236,7 +236,9 @@ def _select_project_page(
     code: str, reader_id: int, *, for_reader: bool, brief: bool, with_background: bool
 ) -> Select[*tuple[Any, ...]]:
     """Build the single query that loads a project with its latest records and balances for its page."""
-    before_photo, after_photo, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
+    before_photo = aliased(File)
+    after_photo = aliased(File)
+    result = aliased(Evaluation, name="result")
     query = (
         select(
             Project,
@@ -360,7 +362,8 @@ class PaymentLine(NamedTuple):
 
 def _select_payments(project_id: int) -> Any:
     """Build the query for a project's payment requests, with milestone titles and who verified and released each."""
-    verifier, releaser = get_alias(Person, "verified"), get_alias(Person, "released")
+    verifier = get_alias(Person, "verified")
+    releaser = get_alias(Person, "released")
     return (
         select(PaymentRequest, Milestone.title, verifier.public_name, releaser.public_name)
         .select_from(PaymentRequest)

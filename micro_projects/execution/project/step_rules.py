@@ -44,7 +44,8 @@ class StepRule:
     """Keys of `OBSTACLES`."""
 
 
-_PAYMENT, _CLAIM = "projects.payment", StepRule("project.request_payment", "projects.request_payment")
+_PAYMENT = "projects.payment"
+_CLAIM = StepRule("project.request_payment", "projects.request_payment")
 STEPS = {
     "procure": StepRule("project.procure", "projects.procure", waits_for=NO_MANDATE),
     "purchase": StepRule(

@@ -116,9 +116,11 @@ def _describe_finished(page: ProjectPage) -> str:
 
 def describe_cost(page: ProjectPage) -> str:
     """Return a sentence on what the project costs and who delivers it."""
-    project, contract = page.project, page.contract
+    project = page.project
+    contract = page.contract
     firm = page.contractor.name if page.contractor else ""
-    approved, paid = format_spoken_money(project.approved), format_spoken_money(page.balances["paid"])
+    approved = format_spoken_money(project.approved)
+    paid = format_spoken_money(page.balances["paid"])
     if project.state == "terminated":
         sentence = _summarise_terminated_project(page, page.signer.name if page.signer else "")
     elif project.purchase and page.supplements > ZERO:

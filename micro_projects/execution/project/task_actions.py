@@ -246,7 +246,9 @@ def extend_deadline(task: ProjectTask, due: datetime) -> None:
     """Give a task a new deadline. If it was published as overdue, the one that it missed stays visible."""
     if task.overdue_at is not None:
         task.missed_at = task.missed_at or task.due_at
-    task.due_at, task.overdue_at, task.held_at = due, None, None
+    task.due_at = due
+    task.overdue_at = None
+    task.held_at = None
 
 
 def pause(project: Project) -> None:

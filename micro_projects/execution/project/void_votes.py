@@ -24,7 +24,8 @@ def is_reversed() -> ColumnElement[bool]:
 
     A decision on terminating it does, either way, and so does undoing a variation. Accepted work is simply paid.
     """
-    repeat, item = get_alias(Motion, "repeat"), get_alias(AgendaItem, "repeat")
+    repeat = get_alias(Motion, "repeat")
+    item = get_alias(AgendaItem, "repeat")
     is_decided = exists().where(
         Termination.project_id == Project.id,
         Termination.contract_id.is_(None),

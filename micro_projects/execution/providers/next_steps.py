@@ -23,7 +23,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
-_PERMISSION, _OFFICER = "project.issue_provider_code", frozenset({"officer"})
+_PERMISSION = "project.issue_provider_code"
+_OFFICER = frozenset({"officer"})
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
@@ -32,7 +33,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
         return []
     rows = db.session.execute(*_select_waiting(scope.place_ids)).all()
     just_reset = office_queries.load_reset_waits(scope.actors, scope.now) if rows else {}
-    assigner, steps = Assigner(scope, [row.id for row in rows]), []
+    assigner = Assigner(scope, [row.id for row in rows])
+    steps = []
     for row in rows:
         page = Link("projects.speaker", {"credit_code": row.credit_code})
         step = NextStep(

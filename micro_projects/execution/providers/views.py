@@ -35,11 +35,13 @@ from micro_projects.web.transactions import begin_write
 @allow("project.invite_provider")
 def invite_provider() -> Any:
     """Show and handle the officer's form for inviting a provider."""
-    form, by = forms.InviteProvider(), get_actor()
+    form = forms.InviteProvider()
+    by = get_actor()
 
     def register_provider(at: datetime) -> str:
         """Register the provider and return the URL of its page."""
-        contact, on_paper = form.contact.data or form.owner.data, form.channel.data == "paper"
+        contact = form.contact.data or form.owner.data
+        on_paper = form.channel.data == "paper"
         contractor = actions.invite_provider(
             by,
             form.said(),
@@ -92,7 +94,8 @@ def set_on_paper(credit_code: str) -> Any:
 @allow("project.enter_paper")
 def enter_quotation(code: str) -> Any:
     """Show and handle the form for a quotation received on paper."""
-    project, form = project_queries.project(code), forms.PaperQuote()
+    project = project_queries.project(code)
+    form = forms.PaperQuote()
     form.provider.choices = [
         SelectChoice(bidder.credit_code, bidder.name) for bidder in queries.list_paper_bidders(project, now())
     ]
@@ -100,7 +103,8 @@ def enter_quotation(code: str) -> Any:
     def save_quotation(at: datetime) -> None:
         """Store the scan and the quotation."""
         scan = attach_project_file(project, form.paper.prepared, rules.PAPERS["quote"], at, public=False)
-        contractor, amount = award_queries.contractor(form.provider.data), form.amount.data or ZERO
+        contractor = award_queries.contractor(form.provider.data)
+        amount = form.amount.data or ZERO
         actions.enter_quotation(
             get_actor(), project, contractor, amount, form.days.data, form.text.data or "", scan, at
         )

@@ -182,7 +182,8 @@ def _add_repair_photos(
 
 def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetime) -> Milestone:
     """Reserve the project's money for reimbursing `by`, start the project and return its only milestone."""
-    ruleset, today = get_ruleset(project), now.astimezone(ZONE).date()
+    ruleset = get_ruleset(project)
+    today = now.astimezone(ZONE).date()
     contract = Contract(
         project_id=project.id,
         contractor_id=_get_payee(by, now).id,
@@ -234,7 +235,8 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     """Request reimbursement of the receipts and publish them; again only if the last request came back."""
     permit(by, "project.claim_receipts", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
-    contract, earlier = parties.require_contractor(by, project), queries.find_claim(project.id)
+    contract = parties.require_contractor(by, project)
+    earlier = queries.find_claim(project.id)
     require(earlier is None or earlier.state in project_queries.VOID_PAYMENTS, rules.CLAIMED)
     validate_receipts(project, receipts, now)
     amount = validate_total(project, receipts)
@@ -364,7 +366,8 @@ def accept_purchase(
     """
     permit(by, "project.accept", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
-    milestone, claim = project_queries.milestone(project.id, 1), queries.find_claim(project.id)
+    milestone = project_queries.milestone(project.id, 1)
+    claim = queries.find_claim(project.id)
     if claim is not None and claim.state == "requested":
         receipt_actions.check_before_acceptance(project, claim.id)
     if cover_overrun and claim is not None and queries.compute_overrun(claim):

@@ -132,7 +132,8 @@ class RepairReceiptRow(ReceiptRow):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Word the row for a repair."""
         super().__init__(*args, **kwargs)
-        self.seller.label.text, self.title.label.text = _l("师傅或商家"), _l("人工或材料")
+        self.seller.label.text = _l("师傅或商家")
+        self.title.label.text = _l("人工或材料")
         self.seller.description = _l("会公开。师傅签字的收据也可以，不需要账号或信用代码。")
 
 

@@ -25,7 +25,8 @@ REASON = N_("票据金额略高于批准的金额。")
 
 def find_obstacle(project: Project, claim: PaymentRequest, overrun: Money) -> Refused | None:
     """Return why the reserve cannot cover this overrun, or None if it can."""
-    ruleset, contract = get_ruleset(project), db.session.get_one(Contract, claim.contract_id)
+    ruleset = get_ruleset(project)
+    contract = db.session.get_one(Contract, claim.contract_id)
     earlier = [variation.amount for variation in project_queries.effective_variations(contract.id)]
     is_minor = not needs_council_approval(earlier, overrun, contract.amount, ruleset.variation, False)
     stays_small = may_purchase(project.paperwork, claim.amount + overrun, ruleset)

@@ -50,7 +50,8 @@ def require_unused(
 def compare_with_invoice(project: Project, receipt: Receipt) -> dict[str, str]:
     """Return a receipt's columns that come from reading its invoice, and warn of what does not fit."""
     file = db.session.get_one(File, receipt.file_id)
-    own, known = load_contents(file.invoice_reading), use_queries.find_known(receipt.identity, file)
+    own = load_contents(file.invoice_reading)
+    known = use_queries.find_known(receipt.identity, file)
     typed = InvoiceContents(receipt.number, receipt.issued_on, receipt.amount, seller=receipt.seller)
     invoice = known or typed
     return {

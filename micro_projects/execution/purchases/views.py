@@ -116,7 +116,8 @@ def claim_receipts(code: str) -> Any:
         }
         for receipt, scan in earlier
     ]
-    form, scans = forms.ClaimReceipts(receipts=rows), {scan.token: scan.id for _receipt, scan in earlier}
+    form = forms.ClaimReceipts(receipts=rows)
+    scans = {scan.token: scan.id for _receipt, scan in earlier}
     return handle_project_form(
         project,
         "project.claim_receipts",
@@ -158,7 +159,8 @@ def _store_receipts(
 @allow("project.settle")
 def settle_purchase(code: str) -> Any:
     """Show and handle the form with which finance reimburses and settles in one step."""
-    project, form = project_queries.project(code), ReimburseForm(text=_("按核对过的票据报销，余款退回。"))
+    project = project_queries.project(code)
+    form = ReimburseForm(text=_("按核对过的票据报销，余款退回。"))
     require_project_permission(project, "project.settle")
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     record_version(claim.id)

@@ -147,7 +147,8 @@ def load_statuses(project_id: int) -> dict[int, SendingStatus]:
 
 def list_outstanding_columns(at: datetime | None = None) -> list[ColumnElement[Money]]:
     """Return the columns that fill an `Outstanding` for the enclosing query's `Project`, now or at the time `at`."""
-    state, stands = select_state(), PaymentRequest.state == "released"
+    state = select_state()
+    stands = PaymentRequest.state == "released"
     if at is not None:
         state = case((_has_record(Sending.sent_on > at.astimezone(ZONE).date()), "unsent"), else_=state)
         stands = (PaymentRequest.released_at <= at) & (stands | (PaymentRequest.state_since > at))

@@ -36,7 +36,8 @@ def record_refund_sending(
     """Record and disclose how and when finance paid a contributor's oldest unsent refund."""
     permit(by, "project.record_sending", project.place_id, project.path)
     refund = get_unsent_refund(project, pledge_number)
-    first, today = refund.at.astimezone(ZONE).date(), now.astimezone(ZONE).date()
+    first = refund.at.astimezone(ZONE).date()
+    today = now.astimezone(ZONE).date()
     require(details.method in rules.MANUAL_METHODS, rules.WRONG_METHOD)
     require(first <= details.sent_on <= today, rules.WRONG_REFUND_DAY, first=first.isoformat())
     actions.require_before_freeze(project, details)

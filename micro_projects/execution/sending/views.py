@@ -27,7 +27,8 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("project.record_sending")
 def record_sending(code: str, number: int) -> Any:
     """Show and handle the form for how and when finance paid without a payment order."""
-    project, form = project_queries.project(code), SendingForm()
+    project = project_queries.project(code)
+    form = SendingForm()
     require_project_permission(project, "project.record_sending")
     payment = project_queries.payment(project.id, number)
     if request.method != "POST":
@@ -60,7 +61,8 @@ def record_sending(code: str, number: int) -> Any:
 @allow("project.lift_payment_hold")
 def lift_payment_hold(code: str, number: int) -> Any:
     """Show and handle the officer's decision that a held payment is to be sent."""
-    project, form = project_queries.project(code), Reason()
+    project = project_queries.project(code)
+    form = Reason()
     require_project_permission(project, "project.lift_payment_hold")
     payment = project_queries.payment(project.id, number)
     if request.method != "POST":
@@ -87,7 +89,8 @@ def lift_payment_hold(code: str, number: int) -> Any:
 @allow("project.record_sending")
 def record_refund_sending(code: str, number: int) -> Any:
     """Show and handle the form for how and when finance refunded a contributor without a payment order."""
-    project, form = project_queries.project(code), SendingForm(sent_on=now().astimezone(ZONE).date())
+    project = project_queries.project(code)
+    form = SendingForm(sent_on=now().astimezone(ZONE).date())
     require_project_permission(project, "project.record_sending")
     pledge = pledge_queries.by_number(project.id, number).pledge
     refund = refund_actions.get_unsent_refund(project, number)

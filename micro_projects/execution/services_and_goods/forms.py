@@ -28,7 +28,8 @@ from micro_projects.web.forms import (
     required,
 )
 
-USUAL_ROWS, MAX_ROWS = 8, 50
+USUAL_ROWS = 8
+MAX_ROWS = 50
 MAX_COUNT = 1_000_000
 
 

@@ -25,7 +25,8 @@ from micro_projects.web.context import get_actor_or_none
 @allow("project.read")
 def show_delivery(code: str) -> str:
     """Show what was delivered, and the documents behind it."""
-    page, by = page_queries.load_project_page(code), get_actor_or_none()
+    page = page_queries.load_project_page(code)
+    by = get_actor_or_none()
     return render_template(
         "execution/services_and_goods/delivery.html",
         project_page=page,
@@ -43,7 +44,8 @@ def load_delivery(project: Project) -> dict[str, Any] | None:
     contract = project_queries.newest_contract(project.id) if has_record else None
     if contract is None:
         return None
-    lines, by = queries.list_lines(contract), get_actor_or_none()
+    lines = queries.list_lines(contract)
+    by = get_actor_or_none()
     return {
         "labels": rules.LINE_LABELS.get(project.paperwork),
         "lines": lines,

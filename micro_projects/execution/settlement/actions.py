@@ -133,7 +133,8 @@ def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
 
 def _create_and_publish_draft(project: Project, now: datetime) -> None:
     """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
-    contract, days = parties.contract_in_force(project), get_ruleset(project).settle_days
+    contract = parties.contract_in_force(project)
+    days = get_ruleset(project).settle_days
     due = _add_draft(project, contract, now)
     task_actions.open_task(project, "reply_account", "contractor", now, due=due)
     task_actions.open_task(project, "settle", "finance", now, due=place_queries.due_after(now, days))
@@ -148,7 +149,8 @@ def _create_and_publish_draft(project: Project, now: datetime) -> None:
 
 def _disclose_draft(project: Project, contract: Contract, due: datetime, now: datetime) -> None:
     """Publish the draft final account: amounts planned and paid, variations and late penalty."""
-    late_penalty, plan = claims.penalty_taken(contract, now), settlement_queries.plan(contract.id)
+    late_penalty = claims.penalty_taken(contract, now)
+    plan = settlement_queries.plan(contract.id)
     params: dict[str, Any] = {
         "code": project.code,
         "title": project.title,

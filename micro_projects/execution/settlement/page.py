@@ -127,7 +127,8 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
         variation for variation in queries.variations(whole.project.id) if variation.state == "effective"
     ]
     variations = [variation for variation in variations if variation.contract_id == contract.id]
-    late_penalty, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
+    late_penalty = settlement_queries.penalty(contract, now)
+    plan = settlement_queries.plan(contract.id)
     remaining = whole.balances["contracted"] + whole.balances["committed"]
     earlier_work = settlement_queries.worked_before(contract)
     returned = (
@@ -151,10 +152,8 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
             if settlement
             else settlement_queries.within_unpaid(contract, late_penalty.stands)
         )
-        deducted, not_owed = (
-            late_penalty._replace(stands=min(late_penalty.stands, max_penalty)),
-            reversed_amounts.get(contract.id, ZERO),
-        )
+        deducted = late_penalty._replace(stands=min(late_penalty.stands, max_penalty))
+        not_owed = reversed_amounts.get(contract.id, ZERO)
         return Account(
             variations,
             deducted,

@@ -142,7 +142,8 @@ def load_accepted_penalties(contract_ids: Sequence[int], now: datetime) -> dict[
             if last_day and project.paperwork == "service"
             else _list_work_periods(rows, now)
         )
-        until, excused = max(end for _start, end in periods), rules.count_waiting_days(periods)
+        until = max(end for _start, end in periods)
+        excused = rules.count_waiting_days(periods)
         days = Delay(contract.ends_on, contract.ends_on, until, True, excused).days
         computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, days)
         penalties[contract.id] = computed if stands is None else min(computed, stands)

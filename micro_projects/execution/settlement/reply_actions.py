@@ -141,7 +141,10 @@ def decide(
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
-    draft.decided_by, draft.how, draft.met_on, draft.decision = by.id, how, met_on, text
+    draft.decided_by = by.id
+    draft.how = how
+    draft.met_on = met_on
+    draft.decision = text
     if penalty is not None:
         _reduce_penalty(by, project, penalty, text, now)
     _advance_draft(by, project, draft, "decide", now)
@@ -290,15 +293,14 @@ def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> N
     If no one is eligible, all of them and the administrators are asked for another appointee.
     """
     holders = people_queries.holders(project.path, now, ("officer", "district", "admin"))
-    recipients, template = {holder.person_id for holder in holders}, ACCOUNT_NOBODY
+    recipients = {holder.person_id for holder in holders}
+    template = ACCOUNT_NOBODY
     for role in ("officer", "district"):
         if eligible_ids := filter_impartial_ids(
             project, draft, (holder.person_id for holder in holders if holder.role == role)
         ):
-            recipients, template = (
-                eligible_ids,
-                ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED,
-            )
+            recipients = eligible_ids
+            template = ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
             task_actions.hand_to(project, rules.TURNS[draft.state][0], role)
             break
     inbox.send_notification(

@@ -38,7 +38,8 @@ class Delay:
 
 def count_waiting_days(periods: Sequence[tuple[date, date]]) -> int:
     """Count the days between the periods (first day, last day) in which a contractor had work to do."""
-    days, reached = 0, min(periods)[0]
+    days = 0
+    reached = min(periods)[0]
     for start, end in sorted(periods):
         days += max((start - reached).days, 0)
         reached = max(reached, end)

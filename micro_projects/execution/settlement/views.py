@@ -63,7 +63,8 @@ def _build_account_url(code: str) -> str:
 @allow("project.reply_account")
 def agree(code: str) -> Any:
     """Show and handle the contractor's agreement with the draft account; it fails if the figures have changed."""
-    project, form = queries.project(code), Confirm()
+    project = queries.project(code)
+    form = Confirm()
     require_project_permission(project, "project.reply_account")
     points = settlement_queries.drafted(project.id)[1]
     state, due, penalty = _get_terms_to_agree(project, now())
@@ -103,7 +104,8 @@ def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Mon
     """Return what the contractor is asked to agree to: (the draft final account's state or "", total due after the
     late penalty, the penalty).
     """
-    draft, contract = settlement_queries.draft(project.id), parties.contract_in_force(project)
+    draft = settlement_queries.draft(project.id)
+    contract = parties.contract_in_force(project)
     penalty = claims.penalty_taken(contract, at).stands
     return draft.state if draft else "", settlement_queries.plan(contract.id).whole - penalty, penalty
 
@@ -112,7 +114,8 @@ def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Mon
 @allow("project.reply_account")
 def dispute(code: str) -> Any:
     """Show and handle the contractor's form for disputing the draft account."""
-    project, form = queries.project(code), forms.Dispute()
+    project = queries.project(code)
+    form = forms.Dispute()
     return handle_project_form(
         project,
         "project.reply_account",
@@ -130,7 +133,8 @@ def dispute(code: str) -> Any:
 @allow("project.answer_account")
 def answer_account(code: str) -> Any:
     """Show and handle the officer's form for answering each disputed point."""
-    project, form = queries.project(code), forms.Answers()
+    project = queries.project(code)
+    form = forms.Answers()
     points = settlement_queries.drafted(project.id)[1]
     for topic in rules.POINTS.keys() - {point.about for point in points}:
         del form[topic]
@@ -159,7 +163,8 @@ def answer_account(code: str) -> Any:
 @allow("project.reply_account")
 def insist(code: str) -> Any:
     """Show and handle the contractor's form for rejecting the answer to its dispute."""
-    project, form = queries.project(code), forms.Insist()
+    project = queries.project(code)
+    form = forms.Insist()
     return handle_project_form(
         project,
         "project.reply_account",
@@ -177,7 +182,8 @@ def insist(code: str) -> Any:
 @allow("project.decide_account")
 def decide(code: str) -> Any:
     """Show and handle the form in which an uninvolved official resolves the account dispute."""
-    project, form = queries.project(code), forms.Decide()
+    project = queries.project(code)
+    form = forms.Decide()
     draft, points = settlement_queries.drafted(project.id)
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
@@ -208,7 +214,8 @@ def decide(code: str) -> Any:
 @allow("project.waive_penalty")
 def waive_penalty(code: str) -> Any:
     """Show and handle the officer's form for reducing or waiving the late penalty."""
-    project, form = queries.project(code), forms.Waive()
+    project = queries.project(code)
+    form = forms.Waive()
     return handle_project_form(
         project,
         "project.waive_penalty",

@@ -17,7 +17,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import ZERO, Money
 
-LEDGER, PEOPLE = "8 ledger", "9 three people"
+LEDGER = "8 ledger"
+PEOPLE = "9 three people"
 
 
 def checklists() -> Iterator[Finding]:

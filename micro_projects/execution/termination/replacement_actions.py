@@ -86,7 +86,9 @@ def keep_contractor(by: Actor, project: Project, reason: str, now: datetime) -> 
     """Reject a proposed contractor replacement as finance staff; the contract continues."""
     replacement = _require_decidable_replacement(by, project, now)
     require(reason.strip(), refusals.REASON_NEEDED)
-    replacement.carried, replacement.carried_at, replacement.closed_at = False, now, now
+    replacement.carried = False
+    replacement.carried_at = now
+    replacement.closed_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.keep_firm", project.ref, now)
     for task in ("hear_firm", "replace_finance"):
@@ -111,13 +113,17 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     pause_actions.end_with_contract(by, project, replacement.reason, now)
     transition_and_disclose(project, "replace", by=by, at=now)
     cancel_coming_activities(project, "procuring", now)
-    replacement.carried, replacement.carried_at = True, now
-    replacement.confirmed_by, replacement.confirmed_at, replacement.closed_at = by.id, now, now
+    replacement.carried = True
+    replacement.carried_at = now
+    replacement.confirmed_by = by.id
+    replacement.confirmed_at = now
+    replacement.closed_at = now
     db.session.flush()
     for milestone in queries.milestones(contract.id):
         if milestone.state != "verified":
             apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
-    contract.ended_at, contract.ended_reason = now, replacement.reason
+    contract.ended_at = now
+    contract.ended_reason = replacement.reason
     task_actions.complete_all_tasks(project, now)
     representative_id = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(

@@ -75,7 +75,8 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     """
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
-    contract, ruleset = queries.contract(project.id), get_ruleset(project)
+    contract = queries.contract(project.id)
+    ruleset = get_ruleset(project)
     require(fault != "contractor" or queries.newest_contract(project.id), settlement_rules.WITHOUT_FIRM)
     termination = invite_contractor_response(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
     due = place_queries.due_after(termination.hear_until or now, ruleset.appeal_council_days)
@@ -135,7 +136,8 @@ def record_contractor_response(by: Actor, project: Project, text: str, now: date
     termination = require_found(termination if is_open else None, settlement_rules.NOT_HEARING)
     require(termination.heard_at is None, settlement_rules.HEARD_ALREADY)
     require(text.strip(), refusals.REASON_NEEDED)
-    termination.heard, termination.heard_at = text, now
+    termination.heard = text
+    termination.heard_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.say_its_side", project.ref, now)
     task_actions.complete_task(project, "hear_firm", now)
@@ -148,7 +150,8 @@ def record_contractor_response(by: Actor, project: Project, text: str, now: date
 def termination_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
     """Apply the council's decision on a termination: open the officer's task if carried, else close the proposal."""
     termination = _require_pending_termination(project)
-    termination.carried, termination.carried_at = carried, now
+    termination.carried = carried
+    termination.carried_at = now
     task_actions.complete_task(project, "terminate_council", now)
     task_actions.complete_task(project, "hear_firm", now)
     audit_trail.write_audit_entry(by, "project.termination_decided", project.ref, now, carried=carried)
@@ -205,7 +208,9 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     cancel_coming_activities(project, "stopped", now)
     task_actions.complete_all_tasks(project, now)
     _drop_unverified_milestones(by, project, now)
-    termination.confirmed_by, termination.confirmed_at, termination.closed_at = by.id, now, now
+    termination.confirmed_by = by.id
+    termination.confirmed_at = now
+    termination.closed_at = now
     _close_pause_and_variation(by, project, termination, now)
     balances = funds_queries.balances(project.id)
     termination.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - held_back

@@ -43,10 +43,12 @@ from micro_projects.web.preview import add_warning
 @allow("project.settle")
 def settle(code: str) -> Any:
     """Show and handle the form with which finance closes a project's final account."""
-    page, form = page_queries.load_project_page(code), settlement_forms.Settle()
+    page = page_queries.load_project_page(code)
+    form = settlement_forms.Settle()
     if page.project.purchase:
         return redirect(url_for("projects.settle_purchase", code=code), 303)
-    account, draft = account_of(page, now()), settlement_queries.draft(page.project.id)
+    account = account_of(page, now())
+    draft = settlement_queries.draft(page.project.id)
     return handle_project_form(
         page.project,
         "project.settle",
@@ -65,7 +67,8 @@ def settle(code: str) -> Any:
 @allow("project.propose_termination")
 def propose_termination(code: str) -> Any:
     """Show and handle the form for proposing a project's termination to the council."""
-    project, form = queries.project(code), settlement_forms.Terminate()
+    project = queries.project(code)
+    form = settlement_forms.Terminate()
     others = [
         SelectChoice(fault, _(label))
         for fault, label in settlement_rules.FAULTS.items()
@@ -94,7 +97,8 @@ def propose_termination(code: str) -> Any:
 @allow("project.say_its_side")
 def say_its_side(code: str) -> Any:
     """Show and handle the contractor's response to a proposed termination or replacement."""
-    project, form = queries.project(code), settlement_forms.ContractorResponseForm()
+    project = queries.project(code)
+    form = settlement_forms.ContractorResponseForm()
     termination = queries.termination(project.id)
     return handle_project_form(
         project,
@@ -123,7 +127,8 @@ def say_its_side(code: str) -> Any:
 @allow("project.propose_replacement")
 def propose_replacement(code: str) -> Any:
     """Show and handle the officer's form for proposing to replace the contractor."""
-    project, form = queries.project(code), settlement_forms.Replace()
+    project = queries.project(code)
+    form = settlement_forms.Replace()
     return handle_project_form(
         project,
         "project.propose_replacement",
@@ -142,7 +147,8 @@ def propose_replacement(code: str) -> Any:
 @allow("project.replace")
 def replace(code: str) -> Any:
     """Show and handle the form in which finance approves or rejects replacing the contractor."""
-    project, form = queries.project(code), settlement_forms.DecideReplacement()
+    project = queries.project(code)
+    form = settlement_forms.DecideReplacement()
     termination = queries.termination(project.id)
     record_version(_build_form_version(termination))
     lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
@@ -184,7 +190,8 @@ def _build_form_version(termination: Termination | None) -> str:
 @allow("project.terminate")
 def terminate(code: str) -> Any:
     """Show and handle the officer's confirmation of a termination that the council carried."""
-    project, form = queries.project(code), Confirm()
+    project = queries.project(code)
+    form = Confirm()
     return handle_project_form(
         project,
         "project.terminate",
@@ -201,7 +208,8 @@ def terminate(code: str) -> Any:
 @allow("project.record_reclaim")
 def record_reclaim(code: str) -> Any:
     """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
-    project, form = queries.project(code), settlement_forms.RepaidAdvanceForm()
+    project = queries.project(code)
+    form = settlement_forms.RepaidAdvanceForm()
     debts = debt_queries.list_project_debts(project.id)
     owed = {
         debt.contract_id: _(
@@ -260,8 +268,10 @@ def _build_debts_version(debts: list[Debt]) -> str:
 @allow("project.read")
 def warranty(code: str) -> Any:
     """Show a project's warranty page: end date, open defects, repair orders and the retention."""
-    page, by = page_queries.load_project_page(code), get_actor_or_none()
-    project, ruleset = page.project, get_ruleset(page.project)
+    page = page_queries.load_project_page(code)
+    by = get_actor_or_none()
+    project = page.project
+    ruleset = get_ruleset(page.project)
     repairs = warranty_queries.repair_orders(project.id)
     statuses = warranty_queries.repair_statuses(project.id, now()) if repairs else {}
     return render_template(
@@ -284,7 +294,8 @@ def warranty(code: str) -> Any:
 @allow("project.order_mending")
 def order_mending(code: str) -> Any:
     """Show and handle the form for ordering another company to repair an overdue defect."""
-    project, form = queries.project(code), settlement_forms.RepairOrderForm()
+    project = queries.project(code)
+    form = settlement_forms.RepairOrderForm()
     open_defects = warranty_queries.defects(project, get_ruleset(project).defect_days)
     proposer_ids = hook_queries.proposers(project)
     contractors = [
@@ -302,7 +313,8 @@ def order_mending(code: str) -> Any:
     def order_repair(at: Any) -> None:
         """Order the repair of the defect from the selected contractor."""
         contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
-        amount, reason = form.amount.data or ZERO, form.reason.data or ""
+        amount = form.amount.data or ZERO
+        reason = form.reason.data or ""
         actions.order_repair(get_actor(), project, form.defect.data, contractor, amount, reason, at)
 
     return handle_project_form(

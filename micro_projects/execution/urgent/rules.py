@@ -12,7 +12,8 @@ STOPPED = Refusal(
     N_("这个应急项目已经叫停，不能再继续施工或花钱。"),
     N_("叫停当天及以前做完的，可以登记，核实以后照付。"),
 )
-UPHELD, NOT_RATIFIED = N_("对应急项目的异议成立。"), N_("应急立项没有得到追认。")
+UPHELD = N_("对应急项目的异议成立。")
+NOT_RATIFIED = N_("应急立项没有得到追认。")
 FINISHED = ("acceptance", "rectifying")
 """States in which a project could be terminated, but has no further work to stop."""
 

@@ -38,7 +38,8 @@ def appended(index: int, leaf: bytes, read: Read) -> list[tuple[int, int, bytes]
     level = 0
     while index & 1:  # a right child completes its parent
         leaf = node_hash(read(level, index - 1), leaf)
-        level, index = level + 1, index >> 1
+        level = level + 1
+        index = index >> 1
         nodes.append((level, index, leaf))
     return nodes
 
@@ -50,7 +51,8 @@ def root(size: int, read: Read) -> bytes:
 
 def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
     """Return (level, hash) for the complete subtrees that make up a tree of `size` leaves, largest first."""
-    subtrees, start = [], 0
+    subtrees = []
+    start = 0
     for level in reversed(range(size.bit_length())):
         if size >> level & 1:
             subtrees.append((level, read(level, start >> level)))
@@ -65,7 +67,8 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
     """
     edge = list(after)
     for leaf in leaves:
-        level, digest = 0, leaf
+        level = 0
+        digest = leaf
         while edge and edge[-1][0] == level:
             digest = node_hash(edge.pop()[1], digest)
             level += 1
@@ -81,7 +84,8 @@ def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
     if not 0 <= index < size:
         raise ValueError(f"entry {index} is not in a tree of {size}")
     path: list[bytes] = []
-    start, end = 0, size
+    start = 0
+    end = size
     while end - start > 1:
         middle = start + _get_left_size(end - start)
         if index < middle:
@@ -104,7 +108,8 @@ def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
     if old in (0, new):
         return []
     path: list[bytes] = []
-    start, end = 0, new
+    start = 0
+    end = new
     while end != old:
         middle = start + _get_left_size(end - start)
         if old <= middle:
@@ -124,17 +129,21 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
     """
     if not 0 <= index < size or not _are_hashes(leaf, root_hash, *proof):
         return False
-    node, last, digest = index, size - 1, leaf
+    node = index
+    last = size - 1
+    digest = leaf
     for sibling in proof:
         if not last:
             return False
         if node & 1 or node == last:
             digest = node_hash(sibling, digest)
             while not node & 1 and node:
-                node, last = node >> 1, last >> 1
+                node = node >> 1
+                last = last >> 1
         else:
             digest = node_hash(digest, sibling)
-        node, last = node >> 1, last >> 1
+        node = node >> 1
+        last = last >> 1
     return last == 0 and digest == root_hash
 
 
@@ -152,9 +161,11 @@ def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, pro
     path = list(proof)
     if old & (old - 1) == 0:  # a power of two: the old root is itself the first node
         path.insert(0, old_root)
-    node, last = old - 1, new - 1
+    node = old - 1
+    last = new - 1
     while node & 1:
-        node, last = node >> 1, last >> 1
+        node = node >> 1
+        last = last >> 1
     return bool(path) and _verify_consistency_path(path, node, last, old_root, new_root)
 
 
@@ -167,12 +178,15 @@ def _verify_consistency_path(
         if not last:
             return False
         if node & 1 or node == last:
-            old_hash, new_hash = node_hash(sibling, old_hash), node_hash(sibling, new_hash)
+            old_hash = node_hash(sibling, old_hash)
+            new_hash = node_hash(sibling, new_hash)
             while not node & 1 and node:
-                node, last = node >> 1, last >> 1
+                node = node >> 1
+                last = last >> 1
         else:
             new_hash = node_hash(new_hash, sibling)
-        node, last = node >> 1, last >> 1
+        node = node >> 1
+        last = last >> 1
     return last == 0 and old_hash == old_root and new_hash == new_root
 
 

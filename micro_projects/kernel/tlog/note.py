@@ -18,7 +18,9 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 
 ED25519 = 0x01
 """The signature type of a log's own key."""
-KEY_BYTES, HASH_BYTES, SIGNATURE_BYTES = 32, 4, 64
+KEY_BYTES = 32
+HASH_BYTES = 4
+SIGNATURE_BYTES = 64
 MOST_BYTES = 256 * 1024
 MOST_SIGNATURES = 100
 """The specification asks for at least 16."""
@@ -181,7 +183,8 @@ def split(raw: str | bytes) -> tuple[str, list[Signature]]:
     separator = content.rfind("\n\n")
     if separator < 0:
         raise BadNote("there is no empty line before the signatures")
-    text, rest = content[: separator + 1], content[separator + 2 :]
+    text = content[: separator + 1]
+    rest = content[separator + 2 :]
     _check_text(text)
     if not rest.endswith("\n"):
         raise BadNote("the last line has no end")

@@ -38,7 +38,8 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     names = [entry.name for entry in entries]
     duplicate = next((name for name, times in Counter(names).items() if times > 1), "")
     require(not duplicate, rules.TWICE, name=duplicate)
-    previous, table = queries.newest(place.id, kind), to_csv(kind, entries)
+    previous = queries.newest(place.id, kind)
+    table = to_csv(kind, entries)
     require(previous is None or to_csv(kind, queries.lines(previous.id)) != table, rules.UNCHANGED)
     edition = ListEdition(
         place_id=place.id,

@@ -68,7 +68,8 @@ def find_best_match(text: str, lines: Iterable[L]) -> L | None:
 
 def _score_match(text: str, line: MatchableLine) -> float:
     """Score how well `text` matches a line, by about the number of characters matched; 0 for no match."""
-    name, keywords = to_simplified(line.name), BETWEEN.split(to_simplified(line.said))
+    name = to_simplified(line.name)
+    keywords = BETWEEN.split(to_simplified(line.said))
     longest = max((len(word) for word in (name, *keywords) if word in text), default=0)
     pairs = {pair for pair in bigrams(name) if len(pair) > 1}
     shared_count = len(pairs & set(bigrams(text)))

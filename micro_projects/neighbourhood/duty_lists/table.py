@@ -60,10 +60,8 @@ _LEVEL = {
     "区": "district",
     "区里": "district",
 }  # zh only
-LEVEL, HELPER = (
-    cell_types.choice(_LEVEL),
-    Kind(cell_types.choice(_LEVEL).read, "", words=cell_types.choice(_LEVEL).words),
-)
+LEVEL = cell_types.choice(_LEVEL)
+HELPER = Kind(cell_types.choice(_LEVEL).read, "", words=cell_types.choice(_LEVEL).words)
 _KEYWORDS = Column("said", "居民怎么说", TEXT, "俗称 叫法 关键词")  # zh only
 _UNIT = Column("unit", "责任单位", TEXT, "承办单位 主办单位 单位 提供单位", required=True)  # zh only
 _PHONE = Column("phone", "电话", cell_types.PHONE, "联系电话 咨询电话")  # zh only

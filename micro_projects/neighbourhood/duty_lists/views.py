@@ -122,12 +122,10 @@ def bring(place: str, kind: str) -> Any:
 @allow("list.bring")
 def bring_post(place: str, kind: str) -> Any:
     """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
-    area, form, choices, sheet = (
-        _require_editable_area(place, kind),
-        ListFile(),
-        read_column_choices(TABLES[kind]),
-        TABLES[kind],
-    )
+    area = _require_editable_area(place, kind)
+    form = ListFile()
+    choices = read_column_choices(TABLES[kind])
+    sheet = TABLES[kind]
     if "token" not in request.form and not form.validate():
         return _render_upload_page(area, kind, form), 422
     try:

@@ -182,7 +182,9 @@ def _transfer_to_renewal(partner: Partner) -> None:
 def _end_agreement(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     """End the agreement, transfer or relist its open needs, notify both sides and publish the ending."""
     apply_transition(partner, PARTNER, "end", by=by, at=now)
-    partner.ended_at, partner.due_at, partner.reason = now, None, reason
+    partner.ended_at = now
+    partner.due_at = None
+    partner.reason = reason
     db.session.flush()
     _transfer_to_renewal(partner)
     for need in queries.taken_by(partner.id):

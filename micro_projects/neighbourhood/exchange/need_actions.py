@@ -100,7 +100,8 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
         require_found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
     )
     NEED.target(need.state, "list")
-    need.title, need.category = clean_line(title)[: rules.LONGEST_TITLE], category
+    need.title = clean_line(title)[: rules.LONGEST_TITLE]
+    need.category = category
     need.offer_id = matched_offer.offer.id if matched_offer else None
     _transition_need(by, need, "list", now, now + rules.TO_TAKE)
     notifications.about_need([need.person_id], notifications.LISTED, need, now)
@@ -121,7 +122,8 @@ def withdraw(by: Actor, need: Need, now: datetime) -> None:
     permit(by, "need.withdraw", need.place_id, need.path)
     _transition_need(by, need, "withdraw", now, None, on_behalf_of=_get_represented_resident(by, need))
     if need.partner_id is not None:
-        partner, need.partner_id = db.session.get_one(Partner, need.partner_id), None
+        partner = db.session.get_one(Partner, need.partner_id)
+        need.partner_id = None
         notifications.about_need([partner.person_id], notifications.NOT_NEEDED, need, now)
 
 
@@ -209,7 +211,8 @@ def deny(by: Actor, need: Need, now: datetime) -> None:
     """Record that the resident denies completion or will wait no longer; relist the need and tell the partner."""
     permit(by, "need.reply", need.place_id, need.path)
     _reopen_if_replaceable(by, need, now)
-    on_behalf_of, partner = _get_represented_resident(by, need), need.partner_id
+    on_behalf_of = _get_represented_resident(by, need)
+    partner = need.partner_id
     _transition_need(by, need, "deny", now, now + rules.TO_TAKE, on_behalf_of=on_behalf_of)
     need.partner_id = None
     db.session.flush()
@@ -324,7 +327,8 @@ def _transition_need(
     `history_act` overrides the entry's kind; `on_behalf_of` is the id of the resident a worker acts for.
     """
     apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=on_behalf_of)
-    need.due_at, need.by_staff = due_at, on_behalf_of is not None
+    need.due_at = due_at
+    need.by_staff = on_behalf_of is not None
     if need.by_staff:
         notifications.about_need([need.person_id], notifications.ANSWERED_FOR_YOU, need, now)
     _add_history_entry(need, history_act or act, now, text)

@@ -50,7 +50,8 @@ def _render_register_page(place: Place, form: forms.Register, refused: Refused |
 @allow("need.register")
 def register_need_post(place: str) -> Any:
     """Register a need for the current user, or for the resident being assisted at the counter."""
-    community, form = place_queries.community(place), forms.Register()
+    community = place_queries.community(place)
+    form = forms.Register()
 
     def register(at: datetime) -> Need:
         """Register the need inside the write transaction."""
@@ -86,7 +87,8 @@ def _render_need_page(code: str, refused: Refused | None = None, **submitted_for
     """Render the page of a resident's need with the forms available to the viewer; `sent` holds a rejected form by
     name. Raises `Refused` (404) if they may not see it.
     """
-    row, actor = queries.need(code), get_actor_or_none()
+    row = queries.need(code)
+    actor = get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
     is_owner = actor is not None and actor.person_id == row.person_id
     is_staff = may(actor, "need.list", row.place_id, row.path)

@@ -17,7 +17,8 @@ from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.exchange.need_actions import STAFF
 from micro_projects.neighbourhood.resident_steps import address_to_resident
 
-_PARTNER, _WORKER = frozenset({"partner"}), frozenset({"worker"})
+_PARTNER = frozenset({"partner"})
+_WORKER = frozenset({"worker"})
 
 
 def list_partner_steps(scope: Scope) -> list[NextStep]:
@@ -74,7 +75,8 @@ def _build_need_step(
     scope: Scope, need: Need, due: datetime | None, taker_id: int, *, is_online: bool, takes_proposals: bool
 ) -> NextStep:
     """Return the step for a need's state."""
-    page, stage = Link("neighbourhood.need", {"code": need.code}), rules.STATES[need.state]
+    page = Link("neighbourhood.need", {"code": need.code})
+    stage = rules.STATES[need.state]
     record = OpenRecord(
         "need", need.code, need.title or _("邻里需求%(code)s", code=need.code), stage, need.place_id, page
     )

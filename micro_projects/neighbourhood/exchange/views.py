@@ -36,12 +36,15 @@ OVER = ("confirmed", "silent", "proposed")
 @allow("exchange.read")
 def exchange(place: str) -> Any:
     """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
-    community, tab, at = place_queries.community(place), request.args.get("show", ""), now()
+    community = place_queries.community(place)
+    tab = request.args.get("show", "")
+    at = now()
     states = OVER if tab == "over" else rules.OPEN
     rows = queries.needs(community.id, states, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.need.id)
     page_url = url_for("neighbourhood.exchange", place=place)
-    partner_stats, actor = queries.partners(community.id), get_actor_or_none()
+    partner_stats = queries.partners(community.id)
+    actor = get_actor_or_none()
     topic, deputy = _get_assembly_topic_and_deputy(partner_stats, at)
     is_on_roll = actor is not None and actor.roll_entry(community.id) is not None
     return render_template(
@@ -85,7 +88,8 @@ def _get_assembly_topic_and_deputy(
 @allow("partner.draft")
 def draft_partner(place: str) -> Any:
     """Show the form for drafting a partner agreement, filled from the one named by ``copy``."""
-    community, code = place_queries.community(place), request.args.get("copy")
+    community = place_queries.community(place)
+    code = request.args.get("copy")
     earlier = queries.partner(code) if code else None
     require(earlier is None or earlier.place_id == community.id, rules.NO_PARTNER)
     account = db.session.get(Account, earlier.person_id) if earlier else None
@@ -104,7 +108,8 @@ def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | N
 @allow("partner.draft")
 def draft_partner_post(place: str) -> Any:
     """Create a draft partner agreement."""
-    community, form = place_queries.community(place), forms.Agreement()
+    community = place_queries.community(place)
+    form = forms.Agreement()
 
     def save_draft(at: datetime) -> tuple[str, str]:
         """Return the new agreement's code, and an activation code if its representative has no account."""

@@ -105,9 +105,12 @@ def _select_indicators(years_: range, *conditions: ColumnElement[bool]) -> Execu
 
 def _build_year_figures(rows: Sequence[Any]) -> Sequence[YearFigures]:
     """Convert indicator query rows to `YearFigures` values, adding financial totals and timeliness figures."""
-    ids, at = [row[0] for row in rows], now()
-    days, totals = _load_days_to_use(ids), load_totals(ids)
-    postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
+    ids = [row[0] for row in rows]
+    at = now()
+    days = _load_days_to_use(ids)
+    totals = load_totals(ids)
+    postings = timeliness.check_postings(ids, at)
+    milestones = timeliness.check_milestones(ids, at)
     sums: defaultdict[tuple[str, str, str, int], dict[str, int]] = defaultdict(dict)
     durations: defaultdict[tuple[str, str, str, int], list[int]] = defaultdict(list)
     for cycle_id, code, name, name_en, year, *values in rows:
@@ -228,7 +231,8 @@ def _count_in_projects(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[
 
 def _count_in_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     """Build a subquery counting matching `model` rows in the outer cycle's community."""
-    query, place_model = select(func.count(model.id)), model
+    query = select(func.count(model.id))
+    place_model = model
     if issubclass(model, IsSubject):
         query = query.join(SubjectRow, SubjectRow.id == model.id).where(SubjectRow.kind == model.KIND)
         place_model = SubjectRow

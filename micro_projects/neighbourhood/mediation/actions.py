@@ -186,7 +186,8 @@ def may_change_mediator(case: Case) -> bool:
 def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     """Record a party's acceptance or rejection of the proposed mediator. Mediation begins once both accept."""
     permit(by, "mediation.speak", 0, "")
-    mediation, own_part = case.mediation, case.mine
+    mediation = case.mediation
+    own_part = case.mine
     if not agreed and may_change_mediator(case):
         add_history_entry(mediation, "reject", by.id, now)
         _change_mediator(case, now)

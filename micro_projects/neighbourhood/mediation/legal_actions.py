@@ -89,7 +89,8 @@ def follow_up(by: Actor, row: LegalQuestion, place: Place, text: str, now: datet
     row.answer = row.answered_at = None
     if by.id == content["by"]:
         thread.append({"by": by.id, "text": clean_paragraphs(text), "at": now.isoformat()})
-        row.followed_up_at, row.due_at = now, due_after(now, rules.ANSWER_DAYS)
+        row.due_at = due_after(now, rules.ANSWER_DAYS)
+        row.followed_up_at = now
         audit_trail.write_audit_entry(UNNAMED, "legal.ask", None, now, place=place.id)
         _pass_to_counsel(row, place, now)
     else:
@@ -104,7 +105,8 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
     require(row.who != sealing.hash_person_id(by.id), rules.OWN_QUESTION)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
     row.answer = sealing.seal(row.key, {"by": by.id, "text": clean_paragraphs(text)})
-    row.answered_at, row.due_at = now, now + rules.FORGOTTEN
+    row.answered_at = now
+    row.due_at = now + rules.FORGOTTEN
     audit_trail.write_audit_entry(UNNAMED, "legal.answer", None, now, place=place.id)
     notifications.tell([sealing.opened(row.key, row.question)["by"]], now)
 
@@ -114,10 +116,12 @@ def handle_deadline(by: Actor, row: LegalQuestion, now: datetime) -> None:
     permit(by, "legal.keep_time", row.place_id, "")
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
     if row.answered_at is not None or row.is_overdue:
-        row.key, row.due_at = None, None
+        row.key = None
+        row.due_at = None
         audit_trail.write_audit_entry(UNNAMED, "legal.forget", None, now, place=row.place_id)
         return
-    row.late, row.due_at = True, now + rules.FORGOTTEN
+    row.late = True
+    row.due_at = now + rules.FORGOTTEN
     place = db.session.get_one(Place, row.place_id)
     audit_trail.write_audit_entry(UNNAMED, "legal.overdue", None, now, place=row.place_id)
     committee = [holder.person_id for holder in people_queries.holders(place.path, now, ("committee",))]

@@ -70,7 +70,8 @@ def legal_question(token: str) -> Any:
 def _render_question_page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
     """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
-    question, answer = sealing.opened(row.key, row.question), sealing.opened(row.key, row.answer)
+    question = sealing.opened(row.key, row.question)
+    answer = sealing.opened(row.key, row.answer)
     is_asker = row.who == sealing.hash_person_id(get_actor().id)
     thread = [
         message | {"at": datetime.fromisoformat(message["at"])} for message in question.get("thread", ())

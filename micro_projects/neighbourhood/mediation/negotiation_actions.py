@@ -147,7 +147,9 @@ def handle_deadline(by: Actor, mediation: Mediation, now: datetime) -> None:
     permit(by, "mediation.keep_time", 0, "")
     require(mediation.due_at is not None and mediation.due_at <= now, rules.NOT_DUE)
     if mediation.state in MACHINE.finals:
-        mediation.key, mediation.due_at = None, None  # makes the case unreadable
+        # makes the case unreadable
+        mediation.key = None
+        mediation.due_at = None
         audit_trail.write_audit_entry(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
     case = Case(mediation, participants := queries.parts(mediation.id), participants[0])

@@ -31,10 +31,8 @@ def list_mediation_steps(scope: Scope) -> list[NextStep]:
     steps = []
     for case, part, online in db.session.execute(query):
         if rules.has_turn(case.state, part.part, has_answered=part.said is not None, is_in_person=not online):
-            page, mediates = (
-                Link("neighbourhood.mediation_case", {"token": case.token}),
-                part.part == "mediator",
-            )
+            page = Link("neighbourhood.mediation_case", {"token": case.token})
+            mediates = part.part == "mediator"
             # A party may live in another community.
             place_id = case.place_id if case.place_id in scope.paths else min(scope.paths)
             steps.append(
@@ -69,9 +67,12 @@ def list_legal_steps(scope: Scope) -> list[NextStep]:
     rows = db.session.execute(query).all()
     if not rows:
         return []
-    steps, calendar, appointers = [], place_queries.calendar(), get_roles("people.give_role")
+    steps = []
+    calendar = place_queries.calendar()
+    appointers = get_roles("people.give_role")
     for question, place_code in rows:
-        place_id, content = question.place_id, sealing.opened(question.key, question.question)
+        place_id = question.place_id
+        content = sealing.opened(question.key, question.question)
         overview = Link("neighbourhood.mediation", {"place": place_code})
         steps.append(
             NextStep(

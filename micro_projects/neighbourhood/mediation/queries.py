@@ -59,7 +59,8 @@ def case(by: Actor, token: str) -> Case:
     mediation = require_found(
         db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
     )
-    participants, person_hash = parts(mediation.id), sealing.hash_person_id(by.id)
+    participants = parts(mediation.id)
+    person_hash = sealing.hash_person_id(by.id)
     own_part = require_found(
         next((part for part in participants if part.who == person_hash), None), rules.NO_CASE
     )
@@ -268,7 +269,8 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
     """
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
     row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
-    legal_question, place = row[0], row[1]
+    legal_question = row[0]
+    place = row[1]
     can_read = legal_question.who == sealing.hash_person_id(by.id) or (
         by.holds(COUNSEL, place.path) and not _is_about(legal_question, by)
     )

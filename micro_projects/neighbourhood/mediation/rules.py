@@ -15,7 +15,8 @@ KINDS = {
     "money": N_("借款、工钱、买卖"),
     "other": N_("其他问题"),
 }
-_PARTY, _MEDIATOR = "resident", "mediator counsel"
+_PARTY = "resident"
+_MEDIATOR = "mediator counsel"
 _EITHER = f"{_PARTY} {_MEDIATOR}"
 """A party, or the mediator who records what the parties said in person."""
 MACHINE = Machine(
@@ -124,8 +125,9 @@ FORGOTTEN = timedelta(days=5 * 365 + 2)
 """How long after a case ends its key is destroyed: five full years, allowing for leap days."""
 ANSWER_DAYS = 5
 """Working days for a legal question."""
-CODE_LENGTH, CODE_GROUP = 12, 4
-"""An invitation: 54.8 random bits and a check character."""
+# An invitation: 54.8 random bits and a check character.
+CODE_LENGTH = 12
+CODE_GROUP = 4
 LONGEST = 2000
 FEWEST = 5
 """Public counts are rounded down to a multiple of this, to hide individual cases."""

@@ -46,7 +46,8 @@ def secret_page(template: str, **facts: Any) -> Any:
 @allow("mediation.read_counts")
 def mediation(place: str) -> Any:
     """Show the public introduction to mediation and legal advice, with a community's statistics."""
-    community, until = place_queries.community(place), rules.counted_until(now().astimezone(ZONE))
+    community = place_queries.community(place)
+    until = rules.counted_until(now().astimezone(ZONE))
     counts = queries.counts(community.id, until)
     return render_template(
         "neighbourhood/mediation/counts.html",
@@ -166,7 +167,8 @@ def mediation_case(token: str) -> Any:
 def _render_case_page(token: str, refused: Refused | None = None, **submitted_forms: Any) -> Any:
     """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
-    row, own_part = case.mediation, case.mine
+    row = case.mediation
+    own_part = case.mine
     history = queries.load_history(case)
     is_party = own_part.part in rules.PARTIES
     drafts = [line for line in history if line.act == "draft"]
@@ -195,7 +197,8 @@ def _get_case_version(history: Sequence[queries.HistoryEntry]) -> int:
 
 def _build_forms(case: Case, last_draft: queries.HistoryEntry | None) -> dict[str, Any]:
     """Return the forms available in a mediation state, by name; the mediator gets additional ones."""
-    state, mediates = case.mediation.state, case.mine.part == "mediator"
+    state = case.mediation.state
+    mediates = case.mine.part == "mediator"
     if state == "requested" and not case.people("mediator"):
         return {"consent": forms.Consent(holders=_list_mediators(case.mediation.place_id))}
     if state != "talking":

@@ -66,7 +66,8 @@ def _list_similar_requests(service_request: ServiceRequest, now: datetime) -> Se
     """Return the unanswered service requests in `service_request`'s community about the same duty list line that were
     recently reported or joined.
     """
-    since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(ServiceRequest, "neighbour")
+    since = now - rules.SIGNAL_WITHIN
+    neighbour = get_alias(ServiceRequest, "neighbour")
     joined = select(neighbour.id).where(
         neighbour.joined_id == ServiceRequest.id, neighbour.reported_at > since
     )

@@ -82,7 +82,8 @@ class ProblemReportForm(Report):
 
     def asks_about_danger(self) -> bool:
         """Return whether the text suggests a danger that its category would leave waiting."""
-        text, code = self.text.data or "", self.duty.data
+        text = self.text.data or ""
+        code = self.duty.data
         if code == DANGER or len(text) > LONGEST or not suggests_danger(text):
             return False
         line = next((duty for duty in self.duties if duty.code == code), None) or find_best_match(
@@ -108,7 +109,8 @@ class ProblemReportForm(Report):
 
     def mark(self, lon: int | None, lat: int | None) -> None:
         """Set the form's hidden position fields."""
-        self.lon.data, self.lat.data = lon, lat
+        self.lon.data = lon
+        self.lat.data = lat
         self.lon.raw_data = self.lat.raw_data = None  # otherwise the submitted values are rendered
 
     def spot(self) -> Spot:

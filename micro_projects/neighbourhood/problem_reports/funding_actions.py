@@ -187,7 +187,8 @@ def close_as_funded(matter: ServiceRequest, proposal: Proposal, now: datetime) -
     """Close a service request because its proposal became a project, and notify the reporters."""
     add_history_entry(matter, "build", CLOCK_ACTOR, now, proposal.code)
     apply_transition(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
-    urgent, by_council = proposal.state != "approved", _is_decided_by_council(proposal)
+    urgent = proposal.state != "approved"
+    by_council = _is_decided_by_council(proposal)
     by_office = by_council and bool(decided_by_office([proposal.id]))
     template = (
         notifications.BUILT_BY_OFFICE

@@ -26,12 +26,14 @@ def phone_answer(code: str) -> Any:
 @allow("matter.answer")
 def send_answer(code: str) -> Any:
     """Receive an answer from a mobile phone, possibly written offline."""
-    service_request, form = queries.by_code(code), Answer()
+    service_request = queries.by_code(code)
+    form = Answer()
 
     def save_answer(at: datetime) -> Ids:
         """Save the answer to the service request and return (None, None, id of its new history entry)."""
         require_unchanged(queries.get_history_version(queries.load_history(service_request)))
-        photo, alt = form.photo.prepared, form.alt.data or ""
+        photo = form.photo.prepared
+        alt = form.alt.data or ""
         handler_actions.answer(get_actor(), service_request, form.text.data, at, photo=photo, alt=alt)
         return None, None, queries.list_history_entries(service_request.id)[-1].id
 

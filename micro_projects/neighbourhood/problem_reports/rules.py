@@ -32,8 +32,10 @@ _STEPS_DONE = {
 }
 """Completed steps by state; in other states all are complete."""
 
-SIGNAL_FROM, SIGNAL_WITHIN, SIGNAL_MOST = 5, timedelta(days=7), 200
-"""Reporters needed for a cluster (signal), the time window, and the maximum requests merged into one."""
+# Reporters needed for a cluster (signal), the time window, and the maximum requests merged into one.
+SIGNAL_FROM = 5
+SIGNAL_WITHIN = timedelta(days=7)
+SIGNAL_MOST = 200
 
 BENEFIT = "反映这件事的 %d 位居民和附近的人"  # zh only
 ME_TOO = "我也遇到了。"  # zh only

@@ -37,7 +37,8 @@ from micro_projects.web.transactions import begin_create
 @allow("matter.report")
 def trouble(place: str) -> Any:
     """Show the form for reporting a neighbourhood problem."""
-    community, line = place_queries.community(place), request.args.get("line", "")
+    community = place_queries.community(place)
+    line = request.args.get("line", "")
     return _render_report_page(
         community,
         _build_report_form(community, formdata=None, duty=line, resident=request.args.get("resident")),
@@ -48,7 +49,8 @@ def trouble(place: str) -> Any:
 @allow("matter.report")
 def trouble_post(place: str) -> Any:
     """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
-    community, signed_in = place_queries.community(place), get_actor_or_none() is not None
+    community = place_queries.community(place)
+    signed_in = get_actor_or_none() is not None
     if "map" in request.args:  # a pending photo is tied to one URL
         return _render_after_map_click(community)
     form = _build_report_form(community)
@@ -79,7 +81,8 @@ def _render_after_map_click(community: Place) -> Any:
 
 def _submit_report(community: Place, form: ProblemReportForm) -> Any:
     """Validate the report form, create the service request and redirect to it."""
-    by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
+    by = get_actor_or_none()
+    guest = form.stranger(get_actor_or_none() is not None)
     resident_ref = form.resident.data if "resident" in form else None
 
     def create_request(at: datetime, known: Hit | None) -> ServiceRequest:
@@ -132,10 +135,12 @@ def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
 
 def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> Any:
     """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
-    map_, spot = map_queries.in_force(community.id), form.spot().at
+    map_ = map_queries.in_force(community.id)
+    spot = form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
         form.mark(None, None)  # the user cannot clear these hidden fields
-        spot, extra = None, [*dict.fromkeys([*extra, *format_refusal_lines(Refused(NO_SPOT))])]
+        spot = None
+        extra = [*dict.fromkeys([*extra, *format_refusal_lines(Refused(NO_SPOT))])]
     response = make_response(
         render_template(
             "neighbourhood/problem_reports/report.html",

@@ -42,7 +42,9 @@ def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime
         ),
         rules.NOT_DUE,
     )
-    office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
+    office = first.office
+    until = first.due_at
+    reporters = queries.reporters_of(matters)
     assert until is not None
     if not queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None).by_office.get(
         office
@@ -91,7 +93,8 @@ def ask_again(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     permit(by, "matter.ask_again", matter.place_id, matter.path)
     require(matter.asked == 1 and _is_due(matter, now), rules.NOT_DUE)
     add_history_entry(matter, "ask_again", by, now)
-    matter.asked, matter.due_at = 2, now + rules.REPLY
+    matter.asked = 2
+    matter.due_at = now + rules.REPLY
     db.session.flush()
     audit_trail.write_audit_entry(by, "matter.ask_again", matter.ref, now)
     notifications.notify_about_request(

@@ -38,10 +38,8 @@ def _select_defects_passed_on(project_id: int) -> Select[ServiceRequest, datetim
     """Build the query for a project's open warranty defects, each with when it was last passed to the contractor
     or, for a danger, reported by the contractor itself.
     """
-    conditions, own_report = (
-        (ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "pass_on"),
-        get_alias(ServiceRequest, "own"),
-    )
+    conditions = (ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "pass_on")
+    own_report = get_alias(ServiceRequest, "own")
     passed_at = select(func.max(ServiceRequestEvent.at)).where(*conditions)
     self_reported_at = select(func.min(own_report.reported_at)).join(
         Contractor, Contractor.person_id == own_report.reporter_id

@@ -43,14 +43,16 @@ def assign_all(
     `reporters` holds person ids by request id. With `anew` false, the deadline does not restart if the role is
     unchanged. Large batches send one summary notification.
     """
-    first, deadlines = matters[0], dict[str, datetime]()
+    first = matters[0]
+    deadlines = dict[str, datetime]()
     holders = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
     counts_by_person: dict[int, int] = {}
     complaints = queries.load_complaint_texts([service_request.id for service_request in matters])
     for service_request in matters:
         complaint = complaints[service_request.id]
         recused = get_recused_ids(service_request, holders.names, reporters[service_request.id], complaint)
-        previous_office, until = service_request.office, service_request.due_at
+        previous_office = service_request.office
+        until = service_request.due_at
         is_accused = office != "contractor" and accuses_office(complaint, rules.OFFICES[office])
         service_request.office = rules.first_free(
             rules.ABOVE[office] if is_accused else office, holders.by_office, recused

@@ -54,7 +54,8 @@ def answer(
     add_history_entry(matter, "answer", by, now, text, file_id=file.id if file else None)
     apply_transition(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
     matter.answered_at = matter.answered_at or now
-    matter.asked, matter.due_at = 1, now + rules.ASK_AGAIN
+    matter.asked = 1
+    matter.due_at = now + rules.ASK_AGAIN
     db.session.flush()
     notifications.notify_about_request(
         queries.get_reporters_to_ask(matter), notifications.ANSWERED, matter, now

@@ -178,7 +178,8 @@ def _iter_steps(request: ServiceRequest, facts: _Facts) -> Iterator[NextStep]:
 def _describe_request(request: ServiceRequest, facts: _Facts, handlers: frozenset[int]) -> OpenRecord:
     """Return a request's record, titled with the start of its report if the viewer may read that."""
     report = next((entry for entry in facts.history[request.id] if entry.act == "report"), None)
-    title, viewer = request.about_title, facts.scope.viewer
+    title = request.about_title
+    viewer = facts.scope.viewer
     if report and report.text and (report.shown_at or (viewer and viewer.person_id in handlers)):
         title = f"{title} · {' '.join(report.text.split())[:EXCERPT_LENGTH]}"
     page = Link("neighbourhood.matter", {"code": request.code})
@@ -195,7 +196,8 @@ def _describe_request(request: ServiceRequest, facts: _Facts, handlers: frozense
 
 def _iter_urgent_steps(request: ServiceRequest, record: OpenRecord, facts: _Facts) -> Iterator[NextStep]:
     """Yield the officer's decision on an urgent project or, for a danger, the chance to ask for one."""
-    page, scope = _link_to_form(request, "urgent"), facts.scope
+    page = _link_to_form(request, "urgent")
+    scope = facts.scope
     if urgent := facts.urgent_requests.get(request.id):
         roles = get_roles("proposal.urge")
         yield NextStep(

@@ -70,7 +70,8 @@ def find_acting_reporter(matter: ServiceRequest) -> tuple[Actor | None, Actor | 
     """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
     otherwise (None, None).
     """
-    actor, tracked_reporter = get_actor_or_none(), guest_reporters.get_remembered_reporter()
+    actor = get_actor_or_none()
+    tracked_reporter = guest_reporters.get_remembered_reporter()
     if actor is None and tracked_reporter is None:
         return None, None
     if actor is not None and (resident := request.values.get("resident")):
@@ -229,7 +230,8 @@ def _acts_for_other_reporter(viewer: ViewerRoles) -> bool:
 
 def describe_status(matter: ServiceRequest, *, mine: bool) -> str:
     """Return a translated status sentence with handler and deadline; `mine` addresses it to the reporter."""
-    office, due = _(rules.OFFICES[matter.office]), last_minute(matter.due_at)
+    office = _(rules.OFFICES[matter.office])
+    due = last_minute(matter.due_at)
     text = _(WORDS[matter.state]) if matter.state in WORDS else ""
     if matter.state == "dispatched" and matter.overdue_at is not None:
         text = _("前面没有按时答复。现在由%(office)s办理，%(due)s前答复。", office=office, due=due)

@@ -393,7 +393,8 @@ def _iter_role_conditions(role: str, path: str) -> Iterator[ColumnElement[bool]]
 
 def asked_to_help(office: str) -> ColumnElement[bool]:
     """Build the SQL condition that the role `office` was asked to assist with a request and has not yet replied."""
-    invitation, reply = aliased(ServiceRequestEvent), aliased(ServiceRequestEvent)
+    invitation = aliased(ServiceRequestEvent)
+    reply = aliased(ServiceRequestEvent)
     has_replied = exists().where(
         reply.matter_id == ServiceRequest.id,
         reply.act == "part",

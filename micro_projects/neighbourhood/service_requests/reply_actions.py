@@ -48,7 +48,8 @@ def replace_reply(by: Actor, matter: ServiceRequest, solved: bool, text: str, no
     if solved:
         add_history_entry(matter, "confirm", by, now)
     if matter.state != "solved":
-        matter.asked, matter.due_at = 1, now + rules.ASK_AGAIN
+        matter.asked = 1
+        matter.due_at = now + rules.ASK_AGAIN
         apply_transition(matter, MACHINE, "replace_reply", by=by, at=now)
     if not solved:
         deny(by, matter, text, now)
@@ -82,7 +83,8 @@ def deny(by: Actor, matter: ServiceRequest, text: str, now: datetime, *, helper:
         _close_request(by, helper, matter, "fail", now)
         return
     _transition_request(by, helper, matter, "reopen", now)
-    matter.reopened, matter.asked = matter.reopened + 1, 0
+    matter.reopened = matter.reopened + 1
+    matter.asked = 0
     assign(matter, rules.get_office_after_reopening(matter.office, matter.reopened), now)
     log_entries.reopened(matter, now)
 

@@ -137,14 +137,16 @@ MOST_REOPENED = 2
 ONE_BY_ONE = 5
 """Above this many requests assigned at once, one summary notification is sent."""
 LONGEST = 1000
-PER_ADDRESS, FROM_ALL = 6, 120
-"""Rate limits on reports without an account within `people.rules.WINDOW`, per IP address and overall; invalid ones
-count too.
-"""
-CODE_TRIES, ALL_CODE_TRIES = 10, 2_000
-"""Rate limits on wrong tracking codes in the same window."""
-CODE_LENGTH, CODE_GROUP = 12, 4
-"""A reporter's code: 54.8 random bits and a check character."""
+# Rate limits on reports without an account within `people.rules.WINDOW`, per IP address and overall; invalid ones
+# count too.
+PER_ADDRESS = 6
+FROM_ALL = 120
+# Rate limits on wrong tracking codes in the same window.
+CODE_TRIES = 10
+ALL_CODE_TRIES = 2_000
+# A reporter's code: 54.8 random bits and a check character.
+CODE_LENGTH = 12
+CODE_GROUP = 4
 FOLLOWED = timedelta(minutes=30)
 """How long a browser session remembers a tracking code."""
 

@@ -45,7 +45,8 @@ def matter(code: str) -> Any:
 @allow("matter.read")
 def of_place(place: str) -> Any:
     """List a community's service requests with outcome statistics."""
-    community, status_filter = place_queries.community(place), request.args.get("show", "")
+    community = place_queries.community(place)
+    status_filter = request.args.get("show", "")
     figures = page_queries.figures(community.id)
     rows = page_queries.of_place(community.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
@@ -64,7 +65,8 @@ def of_place(place: str) -> Any:
 @allow("matter.read")
 def of_project(code: str) -> Any:
     """List the service requests about one project."""
-    project, status_filter = project_queries.project(code), request.args.get("show", "")
+    project = project_queries.project(code)
+    status_filter = request.args.get("show", "")
     rows = page_queries.of_subject(project.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
     page_url = url_for("neighbourhood.of_project", code=code)
@@ -99,7 +101,8 @@ def report() -> Any:
 @allow("matter.report")
 def report_post() -> Any:
     """Submit a report about a project. Anonymous reports are rate limited by IP address."""
-    project, signed_in = _get_requested_project(), get_actor_or_none() is not None
+    project = _get_requested_project()
+    signed_in = get_actor_or_none() is not None
     extra, status = (
         ([], 200) if signed_in else attempt(lambda: guest_reporters.count_report(request.remote_addr or ""))
     )
@@ -110,7 +113,8 @@ def report_post() -> Any:
 
 def _submit_report(project_code: str, form: forms.Report) -> Any:
     """Validate the report form, create the service request and redirect to it."""
-    by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
+    by = get_actor_or_none()
+    guest = form.stranger(get_actor_or_none() is not None)
 
     def create_request(at: datetime) -> tuple[ServiceRequest, bool]:
         """Create the service request; return it and whether its reporter has no account."""

@@ -66,7 +66,8 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
 
 def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     """Store the first year's plan, ready for the council to adopt."""
-    today, ruleset = now.astimezone(ZONE).date(), build_ruleset(setup.preset, setup.budget)
+    today = now.astimezone(ZONE).date()
+    ruleset = build_ruleset(setup.preset, setup.budget)
     earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
     year = (today + schedule.LEAD).year
     if ruleset.procedure == "simplified":
@@ -82,7 +83,9 @@ def _create_place(setup: Setup, now: datetime) -> Place:
     code = area_names.code("community", setup.name, CODE_PREFIX, ())
     english = setup.name if setup.name.isascii() else area_names.english("community", setup.name)
     place = place_actions.add_place(CLOCK_ACTOR, None, "community", code, setup.name, english, now)
-    place.preset, place.first_budget, place.needs_id_number = setup.preset, setup.budget, False
+    place.preset = setup.preset
+    place.first_budget = setup.budget
+    place.needs_id_number = False
     place.unused_features = _list_unused(setup.features)
     sole_community.forget()
     sole_community.load()  # the first log entries already use the council's own words
@@ -121,8 +124,10 @@ def save_settings(
 ) -> None:
     """Change a community's features, admission of residents and contact details."""
     permit(by, "founding.edit_settings", place.id, place.path)
-    place.unused_features, place.needs_id_number = _list_unused(features), needs_id_number
-    place.address, place.phone = address, phone
+    place.unused_features = _list_unused(features)
+    place.needs_id_number = needs_id_number
+    place.address = address
+    place.phone = phone
     audit_trail.write_audit_entry(
         by,
         "founding.edit_settings",

@@ -94,7 +94,8 @@ def _parse_member(line: str) -> Member:
     """Parse "name [phone] [household]". Raises `ValueError` or `CellError` if the line is something else."""
     phone = _PHONE.search(line)
     name, *rest = filter(None, _SEPARATOR.split(_PHONE.sub(",", line, count=1)))
-    household, column_format = "".join(rest), ColumnFormat("", typed=True)
+    household = "".join(rest)
+    column_format = ColumnFormat("", typed=True)
     # Without a digit it is probably a second name; with many, a mistyped phone number.
     if household and (
         len(household) > 30 or not re.search(r"\d", household) or re.search(r"\d{7}", household)

@@ -11,7 +11,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.rare_characters import fold_letters
 from micro_projects.kernel.refusal import N_, Refusal
 
-FEWEST_MEMBERS, MOST_MEMBERS = 3, 60
+FEWEST_MEMBERS = 3
+MOST_MEMBERS = 60
 TERM_YEARS = 3
 NO_WORKBOOK = Refusal(
     "sole_community",

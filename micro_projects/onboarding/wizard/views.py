@@ -129,7 +129,8 @@ def show_duties(place: str) -> str:
 @allow("founding.edit_settings")
 def edit_settings(place: str) -> Any:
     """Show and save a community's settings."""
-    community, by = place_queries.community(place), get_actor()
+    community = place_queries.community(place)
+    by = get_actor()
     permit(by, "founding.edit_settings", community.id, community.path)
     form = SettingsForm(obj=community, features=[code for code in FEATURES if community.uses(code)])
 

@@ -109,7 +109,8 @@ def export_row(shown: BoardRow) -> dict[str, Any]:
 
 def _export_step(entry: BoardStep) -> dict[str, Any]:
     """Return a step for JSON."""
-    line, step = entry.line, entry.line.step
+    line = entry.line
+    step = entry.line.step
     due = step.due or line.waits_until
     if line.ready:
         waits_for = _("、").join(entry.names) or line.who

@@ -114,7 +114,9 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)
     reason = clean_paragraphs(reason)[:LONGEST]
     require(reason, rules.REASON_NEEDED)
-    row.withdrawn_at, row.withdrawn_by, row.withdrawn_reason = now, by.id, reason
+    row.withdrawn_at = now
+    row.withdrawn_by = by.id
+    row.withdrawn_reason = reason
     db.session.flush()
     audit_trail.write_audit_entry(
         by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version

@@ -79,7 +79,8 @@ class AspectForm(Form):
 
     def fill(self, known: Aspect) -> None:
         """Prefill the subform from an earlier assessment's aspect."""
-        self.likelihood.data, self.severity.data = str(known.likelihood), str(known.severity)
+        self.likelihood.data = str(known.likelihood)
+        self.severity.data = str(known.severity)
         texts = map(or_blank, (known.affected, known.harm, known.measure))
         self.affected.data, self.harm.data, self.measure.data = texts
 

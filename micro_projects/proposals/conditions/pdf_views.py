@@ -31,7 +31,8 @@ def _build_promise_document(code: str, kind: str) -> Document:
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
-    text, consent = require_found(details.version, rules.NO_PROPOSAL), kind == "consent"
+    text = require_found(details.version, rules.NO_PROPOSAL)
+    consent = kind == "consent"
     lead = (
         _("下面这件居民提案要用到您的场地。同意的话，请在这张表上签字；有条件，请写清楚。")
         if consent

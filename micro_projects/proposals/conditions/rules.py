@@ -30,8 +30,9 @@ ASPECTS = {
 LIKELIHOODS = {1: N_("不太可能"), 2: N_("有可能"), 3: N_("很可能")}
 SEVERITIES = {1: N_("影响小"), 2: N_("影响中等"), 3: N_("影响大")}
 LEVELS = {"low": N_("低风险"), "medium": N_("中风险"), "high": N_("高风险")}
-HIGH, MEDIUM = 6, 3
-"""Likelihood times severity from which a risk is high, or medium (our default): 3×2, 2×3 and 3×3 are high."""
+# Likelihood times severity from which a risk is high, or medium (our default): 3×2, 2×3 and 3×3 are high.
+HIGH = 6
+MEDIUM = 3
 
 STATES = {
     "met": N_("已具备"),

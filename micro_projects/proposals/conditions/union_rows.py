@@ -65,7 +65,8 @@ def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     ever had.
     """
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
-    worst, other = get_alias(RiskAspect, "worst"), get_alias(RiskAssessment, "of that version")
+    worst = get_alias(RiskAspect, "worst")
+    other = get_alias(RiskAssessment, "of that version")
     top_score = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
         RiskAspect.assessment_id == RiskAssessment.id
     )

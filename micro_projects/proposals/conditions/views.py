@@ -47,7 +47,8 @@ SHOWN = {
 @allow("proposal.read")
 def cycle_conditions(place: str, year: Slug) -> Any:
     """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     rows = queries.of_cycle(cycle.id, condition_rules.OPEN)
     return render_template(
         "proposals/conditions/cycle_conditions.html",
@@ -65,7 +66,8 @@ def cycle_conditions(place: str, year: Slug) -> Any:
 @allow("proposal.read")
 def conditions(code: str) -> Any:
     """Show the status of a proposal's four ballot conditions and who must act by when."""
-    actor, details = get_actor_or_none(), page_queries.load_proposal_page(code)
+    actor = get_actor_or_none()
+    details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
     deferred = deferrals.explain_deferral(details)
@@ -129,7 +131,8 @@ def assessing(code: str) -> Any:
     """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
-    form, assessments = RiskForm(), condition_queries.assessments(proposal.id)
+    form = RiskForm()
+    assessments = condition_queries.assessments(proposal.id)
     if assessments:
         form.fill(assessments[0].assessment.who, assessments[0].aspects)
     return _render_assessment_form(code, form)
@@ -139,7 +142,8 @@ def assessing(code: str) -> Any:
 @allow("proposal.assess_risk")
 def assess(code: str) -> Any:
     """Assess the risk of the version in force."""
-    form, proposal = RiskForm(), queries.by_code(code)
+    form = RiskForm()
+    proposal = queries.by_code(code)
     if assessments := condition_queries.assessments(proposal.id):
         form.began_with(assessments[0].aspects)
 
@@ -197,7 +201,8 @@ def promise(code: str, promise_kind: str) -> Any:
 def promise_post(code: str, promise_kind: str) -> Any:
     """Record a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
-    form, proposal = PROMISES[promise_kind](), queries.by_code(code)
+    form = PROMISES[promise_kind]()
+    proposal = queries.by_code(code)
 
     def save_promise(at: datetime) -> None:
         """Record the site consent or maintenance commitment unless the proposal's text changed since the page was
@@ -266,10 +271,8 @@ def record_not_applicable(code: str, promise_kind: str) -> Any:
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     proposal = queries.by_code(code)
     usual = condition_rules.USUAL_REASONS.get((promise_kind, proposal.kind))
-    form, template = (
-        NotApplicableForm(reason=_(usual) if usual else ""),
-        "proposals/conditions/not_applicable.html",
-    )
+    form = NotApplicableForm(reason=_(usual) if usual else "")
+    template = "proposals/conditions/not_applicable.html"
 
     def save(at: datetime) -> None:
         """Record the answer unless the proposal's text changed since the page was loaded."""
@@ -300,7 +303,8 @@ def taking_back(code: str, promise_kind: str) -> Any:
 def take_back(code: str, promise_kind: str) -> Any:
     """Revoke the newest consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
-    form, proposal = TakeBackForm(), queries.by_code(code)
+    form = TakeBackForm()
+    proposal = queries.by_code(code)
 
     def revoke_promise(at: datetime) -> None:
         """Revoke the proposal's newest site consent or maintenance commitment, or raise `Refused` if there is none."""

@@ -61,7 +61,8 @@ def list_cards(
     cycle_id: int, wanted: ProposalFilter, after: int, limit: int
 ) -> Sequence[Row[*tuple[Any, ...]]]:
     """Return a page of cards that follows the proposal numbered `after`."""
-    query, number = select_cards(cycle_id), ProposalNumber.number
+    query = select_cards(cycle_id)
+    number = ProposalNumber.number
     if (key := _SORT_KEYS.get(wanted.sort)) is None:
         query = query.where(number > after).order_by(number)
     else:

@@ -56,7 +56,8 @@ def _recompute_grid(point: Point, original_map_id: int) -> Point:
     """Return the point with its grid recomputed if the map has changed since edition `original_map_id`."""
     if original_map_id == point.map_id or point.lon is None or point.lat is None:
         return point
-    map_, position = map_queries.edition(point.map_id).map, (point.lon, point.lat)
+    map_ = map_queries.edition(point.map_id).map
+    position = (point.lon, point.lat)
     return point._replace(grid=map_.grid_at(*position)) if map_.extent.holds(*position) else point
 
 

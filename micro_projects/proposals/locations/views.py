@@ -35,7 +35,8 @@ def point(code: str) -> Any:
 @allow("proposal.set_point")
 def set_point(code: str) -> Any:
     """Save a proposal's map position."""
-    form, details = PointForm(), page_queries.load_proposal_page(code)
+    form = PointForm()
+    details = page_queries.load_proposal_page(code)
     map_ = _require_map(details.proposal)
     form.grid.choices = _build_grid_choices(map_)
     if not form.validate() or not form.says_something():
@@ -51,12 +52,14 @@ def set_point(code: str) -> Any:
 def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
     """Render the map position form. Raises `Refused` unless the user may set the position now."""
     details = page_queries.load_proposal_page(code)
-    proposal, by = details.proposal, get_actor()
+    proposal = details.proposal
+    by = get_actor()
     require_author(by, proposal)
     refusal = rules.find_timing_refusal(proposal.state, author=not is_worker(by, proposal.path))
     if refusal:
         raise Refused(refusal)
-    map_, current_point = _require_map(proposal), queries.newest(proposal.id)
+    map_ = _require_map(proposal)
+    current_point = queries.newest(proposal.id)
     form.grid.choices = _build_grid_choices(map_)
     if current_point and not form.is_submitted():
         form.grid.data = current_point.grid

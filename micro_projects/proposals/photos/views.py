@@ -39,7 +39,8 @@ def add_photo(code: str) -> Any:
 
     def save_photo(at: datetime) -> None:
         """Attach the uploaded photo, using the title as its default description."""
-        proposal, photo = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
+        proposal = queries.by_code(code)
+        photo = require_found(form.photo.prepared, file_rules.EMPTY)
         actions.add_photo(get_actor(), proposal, photo, form.shows.data or proposal.title, at)
 
     return handle_form(

@@ -30,7 +30,8 @@ def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -
     """
     permit(by, "proposal.admit", proposal.place_id, proposal.path)
     MACHINE.target(proposal.state, "admit")
-    author, ruleset = [proposal.author_id], cycle.pack
+    author = [proposal.author_id]
+    ruleset = cycle.pack
     facts: dict[str, object] = {"year": cycle.year, "batch": cycle.batch}
     try:
         actions.require_within_cap(cycle, proposal)

@@ -55,9 +55,11 @@ def list_steps(scope: Scope) -> list[NextStep]:
         record = build_community_record(scope, place_id, _("项目库"), N_("在项目库"))
         record = replace(record, concerns=tuple(proposal.code for proposal in pooled[place_id]))
         if number == 1:
-            name, page = "cycle.plan", Link("cycles.plan", {"place": record.code})
+            name = "cycle.plan"
+            page = Link("cycles.plan", {"place": record.code})
         else:
-            name, page = "cycle.open_batch", Link("cycles.next_batch", {"place": record.code, "year": year})
+            name = "cycle.open_batch"
+            page = Link("cycles.next_batch", {"place": record.code, "year": year})
         steps.append(
             assign_step(
                 scope, record, {"moderator"}, name, OPEN_BATCH, page, facts={"count": len(record.concerns)}

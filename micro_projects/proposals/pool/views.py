@@ -55,5 +55,6 @@ def redirect_pool_code() -> Any:
     current = queries.find_current_code(code)
     if current is None or current == code or request.endpoint is None:
         return None
-    url, query = url_for(request.endpoint, **{**arguments, "code": current}), urlencode(request.args)
+    url = url_for(request.endpoint, **{**arguments, "code": current})
+    query = urlencode(request.args)
     return redirect(f"{url}?{query}" if query else url, 308)

@@ -13,7 +13,8 @@ from micro_projects.proposals.prior_review import actions, queries
 from micro_projects.proposals.prior_review.rules import RECORDERS
 from micro_projects.proposals.proposal.queries import done_keys
 
-REQUEST, OVERDUE = "proposal.request_review", "proposal.review_overdue"
+REQUEST = "proposal.request_review"
+OVERDUE = "proposal.review_overdue"
 
 
 def list_ready(now: datetime) -> Iterator[Due]:

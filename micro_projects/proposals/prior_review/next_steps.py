@@ -33,7 +33,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
             pending[batch.cycle.id].append(row.proposal)
     steps = []
     for cycle, wait in queries.find_waits(list(pending), scope.now).items():
-        batch, proposals = scope.load_once(load_batches)[cycle.id], pending[cycle.id]
+        batch = scope.load_once(load_batches)[cycle.id]
+        proposals = pending[cycle.id]
         interested_ids = scope.load_once(load_interested_ids)
         barred_ids = set.intersection(
             *(set() if proposal.by_committee else interested_ids[proposal.id] for proposal in proposals)

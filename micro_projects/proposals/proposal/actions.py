@@ -77,7 +77,8 @@ def draft(
     require(queries.drafts_of(author, cycle.id) < rules.DRAFTS, rules.TOO_MANY_DRAFTS, most=rules.DRAFTS)
     proposal = new_row(by, cycle, author, words, now)
     proposal.by_committee = by_committee
-    proposal.organisation, proposal.survey_answers = organisation, survey_answers
+    proposal.organisation = organisation
+    proposal.survey_answers = survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
     db.session.flush()
     audit_trail.write_audit_entry(
@@ -99,14 +100,18 @@ def edit(
     permit(by, "proposal.edit", proposal.place_id, proposal.path)
     on_behalf_of = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
-    row, words = queries.draft(proposal.id), words.clean()
+    row = queries.draft(proposal.id)
+    words = words.clean()
     if queries.text_of(row) != words:
         proposal.similar_shown_at = None
     for name, value in words.columns().items():
         setattr(row, name, value)
     row.saved_at = now
-    proposal.title, proposal.kind, proposal.estimate = words.title, words.kind, words.estimate
-    proposal.organisation, proposal.survey_answers = organisation, survey_answers
+    proposal.title = words.title
+    proposal.kind = words.kind
+    proposal.estimate = words.estimate
+    proposal.organisation = organisation
+    proposal.survey_answers = survey_answers
     audit_trail.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=on_behalf_of)
 
 
@@ -211,7 +216,8 @@ def revise_second(by: Actor, proposal: Proposal, now: datetime, *, supports: boo
     require(supports == (row.disowned_at is not None), WRONG_STATE)
     cycle = queries.cycle_of(proposal)
     require_open_to_support(proposal, cycle, now)
-    row.by_staff, row.disowned_at = not supports, None if supports else now
+    row.by_staff = not supports
+    row.disowned_at = None if supports else now
     proposal.seconds += 1 if supports else -1
     db.session.flush()
     audit_trail.write_audit_entry(by, "proposal.revise_second", proposal.ref, now, seconds=proposal.seconds)
@@ -295,7 +301,8 @@ def carry(
     cap = cycle.pack.cap(text.kind)
     require(text.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=text.estimate, cap=cap)
     proposal = new_row(by, cycle, old.author_id, text, now)
-    proposal.carried_from_id, proposal.similar_shown_at = old.id, now
+    proposal.carried_from_id = old.id
+    proposal.similar_shown_at = now
     copy_columns(old, proposal, exclude=_NOT_CARRIED)
     _assign_cycle_number(proposal, cycle, now)
     add_version(proposal, text, old.author_id, now)
@@ -365,7 +372,9 @@ def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) ->
         made_by=made_by,
         made_at=now,
     )
-    proposal.title, proposal.kind, proposal.estimate = words.title, words.kind, words.estimate
+    proposal.title = words.title
+    proposal.kind = words.kind
+    proposal.estimate = words.estimate
     db.session.add(row)
     db.session.flush()
     if is_masked:
@@ -457,7 +466,8 @@ def move_to_cycle(proposal: Proposal, cycle: Cycle) -> None:
 def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) -> None:
     """Give a proposal its number, submission time and public code."""
     community = cycle.code.rpartition("-")[0]
-    proposal.number, proposal.submitted_at = number, now
+    proposal.number = number
+    proposal.submitted_at = now
     proposal.subject.code = rules.code(community, cycle.slug, number)
     db.session.flush()
 

@@ -29,7 +29,8 @@ def select_housemates(proposal_id: int) -> Select[int]:
 
 def select_written(person_id: int | None) -> Select[int]:
     """Build a subquery for the proposals written, wholly or in a merged part, by the person or their household."""
-    part, reader = get_alias(Proposal, "part"), get_alias(Person, "reader")
+    part = get_alias(Proposal, "part")
+    reader = get_alias(Person, "reader")
     person = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
     authored = parts.where(part.author_id.in_(select_households(person).union(person))).cte(recursive=True)

@@ -139,7 +139,8 @@ def _build_proposal_facts(
     withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
     """Return one proposal's facts for a notice: text, seconds and screening outcome, with redactions applied."""
-    redacted, reason = withheld.get(proposal.author_id, ()), screening.reason_told if screening else None
+    redacted = withheld.get(proposal.author_id, ())
+    reason = screening.reason_told if screening else None
     return {
         "proposal": proposal.code,
         "outcome": proposal.state,
@@ -197,8 +198,10 @@ def _post_supplements(
         by_notice.setdefault(newest.get(proposal.id), []).append(proposal)
     posted = []
     for previous_notice, group in by_notice.items():
-        cycle, ids = queries.cycle_of(group[0]), [proposal.id for proposal in group]
-        versions, screenings = queries.versions(ids), page_queries.screenings(ids)
+        cycle = queries.cycle_of(group[0])
+        ids = [proposal.id for proposal in group]
+        versions = queries.versions(ids)
+        screenings = page_queries.screenings(ids)
         extra = proposal_hookspecs.get_deliberation_facts(ids) if _includes_deliberation_facts(kind) else {}
         withheld = withheld_words(cycle.place_id)
         proposal_facts = [
@@ -409,7 +412,8 @@ def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Acto
 
     One already on the ballot cannot comply and is disqualified.
     """
-    at, owing = bulk.encode_instant(now), _filter_by_state(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
+    at = bulk.encode_instant(now)
+    owing = _filter_by_state(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(proposal.id, notice.id, notice.kind, proposal.version, at) for proposal in owing]
     bulk.insert_rows(Rerun, "proposal_id notice_id kind version at", rows)
     to_amend = _filter_by_state(owing, *rules.MAY_OWE)

@@ -242,16 +242,20 @@ def unsent(sheet: ProposalPage, now: datetime) -> bool:
 
 def deadline(sheet: ProposalPage) -> datetime | None:
     """Return the deadline of the proposal's current step, or None if it has none."""
-    ruleset, state = sheet.cycle.pack, sheet.proposal.state
+    ruleset = sheet.cycle.pack
+    state = sheet.proposal.state
     if state == "submitted":
         until = _compute_deadline(sheet, rules.window_last(sheet.window_ends), ruleset.seconding_days)
         return hidden_text.get_seconding_deadline(sheet.proposal, until, context.now())
     if state == "seconded":
-        start, days = sheet.proposal.state_since, ruleset.screening_days
+        start = sheet.proposal.state_since
+        days = ruleset.screening_days
     elif state == "refused":
-        start, days = sheet.proposal.state_since, ruleset.refusal_days
+        start = sheet.proposal.state_since
+        days = ruleset.refusal_days
     elif sheet.let_go is not None:
-        start, days = sheet.let_go, ruleset.approval_days
+        start = sheet.let_go
+        days = ruleset.approval_days
     else:
         return None
     return _compute_deadline(sheet, start, days)
@@ -317,7 +321,8 @@ def first_sentence(
     elif sheet.proposal.state == "selected" and until is not None:
         text = APPROVAL_LATE if until <= now else APPROVAL_DUE
     elif sheet.proposal.state == "refused" and sheet.office_asks_by:
-        text, facts["until"] = ASK_WITH_OFFICE, sheet.office_asks_by
+        text = ASK_WITH_OFFICE
+        facts["until"] = sheet.office_asks_by
     elif sheet.carried_to:
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):

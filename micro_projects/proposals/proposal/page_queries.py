@@ -125,7 +125,9 @@ def find_interested_ids(proposals: Iterable[Proposal]) -> dict[int, set[int | No
 
 @built_once
 def _select_authors_and_housemates(ids: Sequence[int]) -> Select[int, int, int]:
-    authors, own, other = _build_author_query(ids).subquery(), aliased(RollEntry), aliased(RollEntry)
+    authors = _build_author_query(ids).subquery()
+    own = aliased(RollEntry)
+    other = aliased(RollEntry)
     return (
         select(authors.c.whole, authors.c.author_id, func.coalesce(other.person_id, authors.c.author_id))
         .select_from(authors)
@@ -321,7 +323,8 @@ def _select_proposal_page(
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     had_outage = d1.with_only_columns(Notice.id).join(Outage, unaccounted()).correlate(Cycle).exists()
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
-    later, later_subject = aliased(Proposal), aliased(SubjectRow)
+    later = aliased(Proposal)
+    later_subject = aliased(SubjectRow)
     continued = (
         select(later_subject.code)
         .join(later, later.id == later_subject.id)

@@ -389,11 +389,9 @@ def carry_until(place_id: Any, year: Any, batch: Any = 1) -> ScalarSelect[dateti
     """Build a subquery for the end of the proposal period of a community's first cycle after this batch; NULL until one
     opens.
     """
-    later_cycle, subject, phase = (
-        get_alias(Cycle, "carry"),
-        get_alias(SubjectRow, "carry"),
-        get_alias(Phase, "carry"),
-    )
+    later_cycle = get_alias(Cycle, "carry")
+    subject = get_alias(SubjectRow, "carry")
+    phase = get_alias(Phase, "carry")
     query = select(func.min(phase.ends_at)).where(phase.cycle_id == later_cycle.id, phase.name == "proposing")
     query = query.where(
         subject.id == later_cycle.id,

@@ -79,10 +79,8 @@ def require_fundable(cycle: Cycle, kind: str, estimate: Money) -> None:
     """Raise `Refused` unless the batch can fund an urgent project of this kind and cost."""
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     on_notice = Money.sum(pending.estimate for pending in queries.urgent_on_notice(cycle.id))
-    remaining, cap = (
-        max(ZERO, proposal_hookspecs.get_urgent_budget(cycle.id) - on_notice),
-        cycle.pack.cap(kind),
-    )
+    remaining = max(ZERO, proposal_hookspecs.get_urgent_budget(cycle.id) - on_notice)
+    cap = cycle.pack.cap(kind)
     require(
         estimate <= min(remaining, cap), rules.URGENT_TOO_DEAR, estimate=estimate, left=remaining, cap=cap
     )
@@ -119,10 +117,8 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
     """Record whether an urgent project was ratified (`carried`) and notify the workers."""
-    by_office, template = (
-        who_decides(proposal, now),
-        notifications.RATIFIED if carried else notifications.NOT_RATIFIED,
-    )
+    by_office = who_decides(proposal, now)
+    template = notifications.RATIFIED if carried else notifications.NOT_RATIFIED
     transition_proposal(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
     notifications.send(
         _list_worker_ids(proposal, now),

@@ -47,7 +47,9 @@ def prepare_screening(
     if not ground:
         require_within_cap(queries.cycle_of(proposal), proposal)
     row = queries.screening(proposal.id) or _create_screening(proposal)
-    row.prepared_by, row.prepared_ground, row.prepared_note = by.id, ground or None, note
+    row.prepared_by = by.id
+    row.prepared_ground = ground or None
+    row.prepared_note = note
     db.session.flush()
     audit_trail.write_audit_entry(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
 
@@ -82,8 +84,11 @@ def screen(
     row = queries.screening(proposal.id) or _create_screening(proposal)
     proposal.simplified = cycle.pack.is_small(proposal.estimate)
     proposal.prior_review = "pending" if cycle.pack.prior_review_body else ""
-    row.decided_by, row.decided_at, row.passed = by.id, now, passed
-    row.ground, row.reason = (None if passed else ground), reason
+    row.decided_by = by.id
+    row.decided_at = now
+    row.passed = passed
+    row.ground = None if passed else ground
+    row.reason = reason
     db.session.flush()
     transition_proposal(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
     passed_template = notifications.AWAITS_REVIEW if proposal.prior_review else notifications.SCREENED_IN
@@ -131,7 +136,8 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
     row = queries.appeal(proposal_id)
     require(row is not None and row.decided_at is None, WRONG_STATE)
     assert row is not None and proposal.cycle_id is not None
-    row.readmitted, row.decided_at = carried, now
+    row.readmitted = carried
+    row.decided_at = now
     db.session.flush()
     if not carried:
         audit_trail.write_audit_entry(

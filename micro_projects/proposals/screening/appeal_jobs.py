@@ -16,7 +16,8 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import ScreeningAppeal
 from micro_projects.proposals.screening import appeal_actions
 
-REMIND, OVERDUE = "proposal.remind_appeal", "proposal.appeal_overdue"
+REMIND = "proposal.remind_appeal"
+OVERDUE = "proposal.appeal_overdue"
 REMIND_DAYS = 5
 """Working days before the deadline at which the moderator is reminded (our default), leaving time to call a
 session.

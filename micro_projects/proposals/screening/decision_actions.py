@@ -146,7 +146,8 @@ def get_referral_deadlines(refused: Sequence[Proposal]) -> dict[int, datetime]:
     """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
-    working_days, of_cycle = place_queries.calendar(), {proposal.cycle_id: proposal for proposal in refused}
+    working_days = place_queries.calendar()
+    of_cycle = {proposal.cycle_id: proposal for proposal in refused}
     days = {cycle_id: queries.cycle_of(proposal).pack.refusal_days for cycle_id, proposal in of_cycle.items()}
     deadlines = {
         proposal.id: add_working_days(proposal.state_since, days[proposal.cycle_id], working_days)

@@ -41,7 +41,8 @@ def screening(code: str) -> Any:
 @allow("proposal.prepare_screening")
 def prepare(code: str) -> Any:
     """Save a worker's screening notes."""
-    form, proposal = PrepareForm(), queries.by_code(code)
+    form = PrepareForm()
+    proposal = queries.by_code(code)
     offer_grounds(form, queries.cycle_of(proposal).pack)
 
     def save_notes(at: datetime) -> None:
@@ -65,7 +66,8 @@ def prepare(code: str) -> Any:
 @allow("proposal.screen")
 def screen(code: str) -> Any:
     """Submit the officer's screening decision (P4)."""
-    form, proposal = ReviewForm(), queries.by_code(code)
+    form = ReviewForm()
+    proposal = queries.by_code(code)
     offer_grounds(form, queries.cycle_of(proposal).pack)
 
     def save_screening(at: datetime) -> None:
@@ -95,7 +97,8 @@ def screen(code: str) -> Any:
 def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any = ()) -> str:
     """Render the screening page with whichever of the two forms the user may submit."""
     details = page_queries.load_proposal_page(code, judge_id=get_actor().id)
-    proposal, is_recused = details.proposal, details.stands_aside
+    proposal = details.proposal
+    is_recused = details.stands_aside
     require(may(get_actor(), "proposal.screening", proposal.place_id, proposal.path), NOT_ALLOWED)
     prepares = may(get_actor(), "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(prepares or not is_recused, rules.OWN_INTEREST)
@@ -129,7 +132,8 @@ def decision(code: str) -> Any:
 @allow("proposal.decide")
 def decide(code: str) -> Any:
     """Approve or refuse a selected proposal (P14)."""
-    form, proposal = DecisionForm(), queries.by_code(code)
+    form = DecisionForm()
+    proposal = queries.by_code(code)
     if "meeting_on" in form:
         between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"

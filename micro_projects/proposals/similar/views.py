@@ -18,8 +18,9 @@ from micro_projects.proposals.similar import display, queries, rules
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
-A_MINUTE, MOST = 60.0, 40
-"""The rate limit per person: window in seconds and number of requests."""
+# The rate limit per person: window in seconds and number of requests.
+A_MINUTE = 60.0
+MOST = 40
 REMEMBERED = 2_000
 """How many people one worker process tracks before it resets the rate limiter."""
 LEAST_TYPED = 2
@@ -29,14 +30,16 @@ LEAST_TYPED = 2
 @allow("proposal.read_draft")
 def similar(place: str) -> Any:
     """Render the proposals similar to the title ``q`` and ``problem``, excluding the draft ``but``. Rate limited."""
-    community, actor = place_queries.place(place), get_actor()
+    community = place_queries.place(place)
+    actor = get_actor()
     title = clean_line(request.args.get("q", "")[: rules.MOST_TYPED])
     problem = clean_paragraphs(request.args.get("problem", "")[: rules.MOST_TYPED])
     if actor.person_id is None or not _is_within_rate_limit(actor.person_id):
         return "", 429
     suggestions: list[display.Suggestion] = []
     if len(title) + len(problem) >= LEAST_TYPED:
-        weights, excluded_code = rules.weights(title, problem), request.args.get("but", "")
+        weights = rules.weights(title, problem)
+        excluded_code = request.args.get("but", "")
         drafts = queries.own_drafts(community.id, actor.person_id, weights)
         suggestions += display.draft_lines(draft for draft in drafts if draft[0] != excluded_code)
         suggestions += display.lines(queries.similar(community.id, title, problem), actor)
@@ -50,7 +53,8 @@ def _is_within_rate_limit(person_id: int) -> bool:
     times_by_person = current_app.extensions.setdefault("similar_asked", {})
     if len(times_by_person) > REMEMBERED:
         times_by_person.clear()
-    times, at = times_by_person.setdefault(person_id, deque(maxlen=MOST)), monotonic()
+    times = times_by_person.setdefault(person_id, deque(maxlen=MOST))
+    at = monotonic()
     if len(times) == MOST and at - times[0] < A_MINUTE:
         return False
     times.append(at)

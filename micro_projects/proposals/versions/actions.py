@@ -31,10 +31,8 @@ def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
-    old, words = (
-        hidden_text.read_original(queries.version(proposal.id, proposal.version)),
-        validate_text(proposal, words),
-    )
+    old = hidden_text.read_original(queries.version(proposal.id, proposal.version))
+    words = validate_text(proposal, words)
     require(words != old, rules.UNCHANGED)
     if proposal.seconds:
         seconded = hidden_text.read_original(version_queries.first_seconded(proposal.id))
@@ -52,7 +50,8 @@ def fill_open_fields(
 ) -> None:
     """Store the category or estimate that the author left to staff as a new version. Other values are ignored."""
     permit(by, "proposal.fill_in", proposal.place_id, proposal.path)
-    kind, estimate = proposal.kind or kind or "", proposal.estimate or estimate or ZERO
+    kind = proposal.kind or kind or ""
+    estimate = proposal.estimate or estimate or ZERO
     if (kind, estimate) == (proposal.kind, proposal.estimate):
         return
     require(proposal.state in rules.STATES, WRONG_STATE)

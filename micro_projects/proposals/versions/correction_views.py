@@ -25,7 +25,8 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("proposal.correct")
 def correcting(code: str) -> Any:
     """Show the correction form, prefilled with the current text."""
-    details, form = page_queries.load_proposal_page(code), ProposalTextForm(formdata=None)
+    details = page_queries.load_proposal_page(code)
+    form = ProposalTextForm(formdata=None)
     form.leave_open(proposal_rules.list_open_fields(details.proposal))
     fill_from(form, hidden_text.read_original(require_found(details.version, proposal_rules.NO_PROPOSAL)))
     return _render_correction_page(form, code)

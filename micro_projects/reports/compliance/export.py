@@ -71,7 +71,8 @@ def build_sheets(
     title = _("%(place)s%(year)d年公开合规检查", place=get_place_name(scope.place), year=scope.year)
     note = _("数据截至%(at)s。", at=moment(now))
     translate: Translate = cache(_)
-    summary, details = [], []
+    summary = []
+    details = []
     for row in rows:
         names = (row.code, row.title, get_place_name(scope.areas[row.place_id]))
         links = [Link(describe_cell(cell, translate), base_url + cell.url) for _step, cell in row.steps]
@@ -88,7 +89,8 @@ def build_sheets(
         (_("检查结论"), 11),
     ]
     by_check = [(_("环节"), 16), (_("日期"), 11), *((_(labels[0]), 15) for labels in rules.CHECKS.values())]
-    counts, coverage = summarise(ComplianceReport(rows, others)), _("只列出有例外或尚待核查的环节。")
+    counts = summarise(ComplianceReport(rows, others))
+    coverage = _("只列出有例外或尚待核查的环节。")
     sheets = [
         Sheet(
             _("公开合规检查"), title, f"{note} {counts} {_(rules.LIMITS)}", project_columns + by_step, summary

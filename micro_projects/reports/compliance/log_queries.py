@@ -46,7 +46,9 @@ def verify_entries(condition: ColumnElement[bool]) -> dict[str, Check]:
         entries[index].hashes[name] = None if body is None else part_hash(salt or b"", body).hex()
     results: dict[str, Check] = {}
     for signed in signing_queries.all_signed() if by_log else ():
-        entries, size, log_code = by_log[signed.log.id], signed.size, signed.log.code
+        entries = by_log[signed.log.id]
+        size = signed.size
+        log_code = signed.log.code
         included = _find_included(
             signed, {index: merkle.leaf_hash(stored.entry) for index, stored in entries.items()}
         )

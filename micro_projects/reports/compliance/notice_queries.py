@@ -51,14 +51,17 @@ def load_notices(
     )
     subjects = group_rows(db.session.execute(query).all(), lambda row: row[0])
     notices = group_rows(db.session.execute(_select_notices(scope, now)).all(), lambda row: row[0])
-    calendar, get_edition = place_queries.calendar(), cache(place_queries.edition)
+    calendar = place_queries.calendar()
+    get_edition = cache(place_queries.edition)
     get_period = cache(_read_period)
     disclosures: Disclosures = defaultdict(list)
     failures: list[NoticeFailure] = []
     for notice_id, rows in notices.items():
         notice = rows[0]
         code, kind, posted_at, ends_at = notice[1:5]
-        url, required_end, board_due_at = f"/notices/{code}", posted_at, posted_at
+        url = f"/notices/{code}"
+        required_end = posted_at
+        board_due_at = posted_at
         if ends_at:
             days = get_period(notice.pack_json, notice.simplified, kind)
             required_end = add_working_days(posted_at, days, get_edition(notice.calendar_version))

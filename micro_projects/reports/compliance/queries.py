@@ -70,12 +70,14 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     """Check the year's projects and notices. Exceptions come first, then what could not be checked."""
     verified = verify_entries(_match_entries(scope))
     notices, notice_failures = load_notices(scope, verified, now)
-    sessions, rounds = _load_sessions(scope, verified), _load_rounds(scope, verified)
+    sessions = _load_sessions(scope, verified)
+    rounds = _load_rounds(scope, verified)
     rows = []
     shared: dict[tuple[object, ...], Cell] = {}
     shown: set[tuple[str, str]] = set()
     for project in db.session.execute(_select_projects(scope)).all():
-        url, key = f"/projects/{project.code}", project.proposal_id
+        url = f"/projects/{project.code}"
+        key = project.proposal_id
         cells = _check_project(project, url, notices, sessions.get(key), rounds.get(key), now, shared)
         delivery = _check_delivery(project, url, notices, now)
         failures = [failure for cell in (*cells, delivery) for failure in cell.failures]
@@ -109,7 +111,8 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
 
 def _check_delivery(project: Any, url: str, notices: Disclosures, now: datetime) -> Cell:
     """Check the notices that a project has, and those that its progress requires."""
-    project_id, state = project.id, project.project_state
+    project_id = project.id
+    state = project.project_state
     own = {kind: notices.get((project_id, kind), []) for kind in rules.DELIVERY_NOTICES}
     required: dict[str, datetime | None] = {}
     if project.contracted_at and not project.urgent_start:

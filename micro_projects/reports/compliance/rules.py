@@ -25,7 +25,8 @@ CHECKS = {
     "box_checked": (N_("按时核对意见箱"), N_("未按时核对意见箱")),
 }
 """Each check's label when it passes and when it fails."""
-BY_SUMMARY, BY_SESSION = N_("商议小结"), N_("议事会会议")
+BY_SUMMARY = N_("商议小结")
+BY_SESSION = N_("议事会会议")
 IMPORTED = N_("导入项目，未在本系统办理")
 URGENT = N_("应急项目，不适用")
 STOPPED = N_("应急项目，因异议成立叫停")
@@ -186,7 +187,8 @@ def check_delivery(
     """
     parts = []
     for kind, published in notices.items():
-        name, held_step_at = KINDS[kind].name, required.get(kind)
+        name = KINDS[kind].name
+        held_step_at = required.get(kind)
         if kind in required and not published:
             parts.append(Cell({"done": Check(False, project_url)}, project_url, form=name))
         for notice in published:

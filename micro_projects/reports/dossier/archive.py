@@ -21,7 +21,8 @@ from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 
 def write_archive(output: IO[bytes], project: Project, attachments: Sequence[File], now: datetime) -> None:
     """Write a ZIP of the PDF, the attachments and their index. Each attachment is named for what it shows."""
-    rows, descriptions = [], _describe_attachments(project, attachments)
+    rows = []
+    descriptions = _describe_attachments(project, attachments)
     with zipfile.ZipFile(output, "w") as archive:
         archive.writestr("dossier.pdf", render_dossier(project, now))
         for number, file in enumerate(attachments, 1):
@@ -44,7 +45,8 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
 
 def _describe_attachments(project: Project, attachments: Sequence[File]) -> dict[int, str]:
     """Return each file's caption by id, with its notice or payment, since those captions are all alike."""
-    notices, vouchers = queries.load_posted_notices(project), queries.load_vouchers(project)
+    notices = queries.load_posted_notices(project)
+    vouchers = queries.load_vouchers(project)
     descriptions = {}
     for file in attachments:
         words = [file.alt]

@@ -100,7 +100,9 @@ def _select_sessions(project: Project) -> Select[int]:
 
 def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEntry]:
     """Return the log entries about the project and its proposal, with their notices, objections and minutes."""
-    ids, kind, subject = _list_subject_ids(project), LogEntry.subject_kind, LogEntry.subject_id
+    ids = _list_subject_ids(project)
+    kind = LogEntry.subject_kind
+    subject = LogEntry.subject_id
     objections = select(Objection.code).where(
         Objection.notice_id.in_([notice.id for notice in notices]),
         Objection.subject_id.is_(None),  # objections to the procedure are filed under the cycle

@@ -38,7 +38,8 @@ def show_dossier(code: str) -> str:
 
 def _render_checklist(project: Project, form: Unmask | None = None, refused: Refused | None = None) -> str:
     """Render the dossier page, with the auditor's form and any error."""
-    actor, area = get_actor_or_none(), (project.place_id, project.path)
+    actor = get_actor_or_none()
+    area = (project.place_id, project.path)
     return render_template(
         "reports/dossier.html",
         project=project,
@@ -63,7 +64,8 @@ def export_dossier(code: str) -> Response:
 @allow("reports.download_attachments")
 def export_archive(code: str) -> Response:
     """Send the dossier with the attachments that the user may open without giving a reason."""
-    project, actor = project_queries.project(code), get_actor()
+    project = project_queries.project(code)
+    actor = get_actor()
     permit(actor, "reports.download_attachments", project.place_id, project.path)
     attachments = queries.list_attachments(project)
     return _send_archive(
@@ -75,7 +77,8 @@ def export_archive(code: str) -> Response:
 @allow("audit.unmask")
 def export_protected_archive(code: str) -> Any:
     """Send an auditor the dossier with its protected attachments, recording the access to each."""
-    project, form = project_queries.project(code), Unmask()
+    project = project_queries.project(code)
+    form = Unmask()
     permit(get_actor(), "audit.unmask", project.place_id, project.path)
 
     def unmask_attachments(at: datetime) -> list[File]:

@@ -43,7 +43,9 @@ def open_register() -> Any:
 @allow("reports.read")
 def show_register(place: str) -> str:
     """Show an area's findings, the most overdue first."""
-    area, at, start = place_queries.place(place), now(), paging.after_id()
+    area = place_queries.place(place)
+    at = now()
+    start = paging.after_id()
     year, status = _read_filters()
     condition = queries.build_condition(area, year, status, at)
     return render_template(
@@ -64,17 +66,19 @@ def show_register(place: str) -> str:
 @allow("reports.read")
 def export_register(place: str) -> Response:
     """Send every page of the register, with the same filters."""
-    area, at, base_url = place_queries.place(place), now(), current_app.extensions["settings"].base_url
+    area = place_queries.place(place)
+    at = now()
+    base_url = current_app.extensions["settings"].base_url
     year, status = _read_filters()
-    title, condition = _build_title(area, year, status), queries.build_condition(area, year, status, at)
+    title = _build_title(area, year, status)
+    condition = queries.build_condition(area, year, status, at)
 
     def write_register() -> bytes:
         """Return the workbook."""
-        entries, totals = queries.list_entries(condition), queries.load_totals(condition, at)
-        responses, corrected_ids = (
-            queries.load_responses(condition),
-            queries.find_corrected_subjects(condition),
-        )
+        entries = queries.list_entries(condition)
+        totals = queries.load_totals(condition, at)
+        responses = queries.load_responses(condition)
+        corrected_ids = queries.find_corrected_subjects(condition)
         sheet = export.build_sheet(
             title, entries, totals, base_url, at, responses=responses, corrected_ids=corrected_ids
         )
@@ -85,7 +89,8 @@ def export_register(place: str) -> Response:
 
 def _read_filters() -> tuple[int | None, str]:
     """Return the year and status in the query string. Raises `Refused` (404) for impossible ones."""
-    year, status = parse_integer(request.args.get("year", "")), request.args.get("status", "")
+    year = parse_integer(request.args.get("year", ""))
+    status = request.args.get("status", "")
     require(status in STATUSES and (year is None or year in rules.YEARS), rules.NO_REPORT)
     return year, status
 

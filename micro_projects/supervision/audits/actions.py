@@ -141,7 +141,8 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
         _require_hearing_over(audit, rules.HEARING_ALL, now)
     elif not responses:
         _require_hearing_over(audit, rules.STILL_HEARING, now)
-    audit.report, audit.reported_at = text, now
+    audit.report = text
+    audit.reported_at = now
     audit_trail.apply_transition(audit, AUDIT, "report", by=by, at=now)
     log_entries.reported(audit, responses, now)
     notifications.to_audited(audit, notifications.REPORTED, now, by=by)

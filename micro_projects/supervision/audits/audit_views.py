@@ -259,7 +259,8 @@ def extend(code: str) -> Any:
 @allow("audit.sample")
 def draw(code: str) -> Any:
     """Draw a random sample for an audit. There is no preview, so nobody can see a sample and then abandon it."""
-    form, audit_row = forms.Sample(), queries.audit(code)
+    form = forms.Sample()
+    audit_row = queries.audit(code)
     return handle_form(
         form,
         lambda at, population: sample_actions.sample(

@@ -65,7 +65,10 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
     require(look.done_at is None, rules.FOLLOWED)
     require(now.astimezone(ZONE).date() >= look.due_on, rules.FOLLOW_EARLY, due=midnight(look.due_on, ZONE))
     require(text.strip(), rules.SAYS_NOTHING)
-    look.outcome, look.text, look.done_by, look.done_at = outcome, text, by.id, now
+    look.outcome = outcome
+    look.text = text
+    look.done_by = by.id
+    look.done_at = now
     db.session.flush()
     finding = db.session.get_one(Finding, look.finding_id)
     audit_trail.write_audit_entry(by, "audit.follow_up", finding.ref, now, outcome=outcome)

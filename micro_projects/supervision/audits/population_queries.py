@@ -146,7 +146,8 @@ def list_items(what: str, path: str, since: datetime, until: datetime) -> list[P
     """
     population = POPULATIONS[what]
     rows = db.session.execute(_select_in_scope(population, path, since, until))
-    items, code_counts = [], Counter[str]()
+    items = []
+    code_counts = Counter[str]()
     for item in map(population.thing, rows):
         code_counts[item.code] += 1  # two contracts of a project may share a number
         occurrence = code_counts[item.code]

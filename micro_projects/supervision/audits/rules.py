@@ -123,9 +123,12 @@ def offered_size(population: int) -> int:
     hypergeometric).
     """
     good = population - max(1, -(-population * TOLERABLE // 100))
-    numerator, denominator = 1, 1  # the probability of no exception so far, as a fraction
+    # the probability of no exception so far, as a fraction
+    numerator = 1
+    denominator = 1
     for size in range(1, population):
-        numerator, denominator = numerator * max(0, good - size + 1), denominator * (population - size + 1)
+        numerator = numerator * max(0, good - size + 1)
+        denominator = denominator * (population - size + 1)
         if numerator * 100 <= denominator * (100 - CONFIDENCE):
             return size
     return population
@@ -138,7 +141,8 @@ def most_exceptions(population: int, size: int, seen: int) -> int:
     It is the largest count for which seeing so few has a hypergeometric probability above 5%.
     """
     ways = comb(population, size)
-    low, high = seen, population - (size - seen)
+    low = seen
+    high = population - (size - seen)
     while low < high:
         middle = (low + high + 1) // 2
         few = sum(comb(middle, k) * comb(population - middle, size - k) for k in range(seen + 1))

@@ -52,7 +52,8 @@ def sample(
     draw = random_draw.draw(
         [item.code for item in items], rules.drawn_with(audit.secret, log_root), str(number)
     )
-    chosen, salt = draw.order[:size], os.urandom(32)
+    chosen = draw.order[:size]
+    salt = os.urandom(32)
     row = AuditSample(
         audit_id=audit.id,
         number=number,

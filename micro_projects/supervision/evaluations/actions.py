@@ -63,10 +63,8 @@ def snapshot_population(project: Project) -> PopulationSnapshot:
 
     This is slow for a large roll, so call it before taking the write lock.
     """
-    since, eligible = (
-        change_detection.get_last_audit_id(),
-        queries.population(project, get_ruleset(project).evaluation_asked),
-    )
+    since = change_detection.get_last_audit_id()
+    eligible = queries.population(project, get_ruleset(project).evaluation_asked)
     return PopulationSnapshot(since, Population.of(eligible.people), eligible.grids)
 
 
@@ -217,7 +215,8 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     The first evaluation closes the project; an unsolved result emits `project_judged_unsolved`.
     """
     permit(by, "evaluation.close", project.place_id, project.path)
-    ruleset, findings = get_ruleset(project), parties.open_findings(project)
+    ruleset = get_ruleset(project)
+    findings = parties.open_findings(project)
     tallies = queries.load_tallies(made.id)
     min_answers = ruleset.evaluation_least
     if ruleset.evaluation_by_roll:
@@ -254,12 +253,15 @@ def _store_results(
     evaluation. `share` is the basis points needed for "solved"; below `min_answers` answers only the count is
     stored, to protect anonymity.
     """
-    evaluation.answers, evaluation.own_answers = invited.answers, volunteers.answers
+    evaluation.answers = invited.answers
+    evaluation.own_answers = volunteers.answers
     evaluation.solved = rules.solved(invited, share, min_answers)
     if evaluation.solved is not None:
-        evaluation.yes, evaluation.satisfaction = invited.yes, invited.marks
+        evaluation.yes = invited.yes
+        evaluation.satisfaction = invited.marks
     if rules.solved(volunteers, share, min_answers) is not None:
-        evaluation.own_yes, evaluation.own_satisfaction = volunteers.yes, volunteers.marks
+        evaluation.own_yes = volunteers.yes
+        evaluation.own_satisfaction = volunteers.marks
 
 
 def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:

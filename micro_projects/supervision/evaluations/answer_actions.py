@@ -60,7 +60,8 @@ def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) 
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    evaluation, slip = _require_open_evaluation(project, now), base32.normalize_code(who)
+    evaluation = _require_open_evaluation(project, now)
+    slip = base32.normalize_code(who)
     if base32.is_valid_code(slip, rules.SLIP):
         invitation = require_found(queries.by_slip(evaluation.id, slip), rules.NOT_DRAWN)
         _store_answer(by, project, evaluation, invitation.entry_id, said, "paper", now)
@@ -87,7 +88,8 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationInvitatio
     require_no_conflict_of_interest(by, project)
     evaluation = _require_open_evaluation(project, now)
     invitation = require_found(queries.next_to_call(evaluation.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
-    invitation.caller_id, invitation.called_at = by.id, now
+    invitation.caller_id = by.id
+    invitation.called_at = now
     audit_trail.write_audit_entry(
         by, "evaluation.show_phone", project.ref, now, number=evaluation.number, rank=invitation.rank
     )

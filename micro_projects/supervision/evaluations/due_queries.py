@@ -69,7 +69,8 @@ def _is_prepared(number: int) -> ColumnElement[bool]:
     """Return the SQL condition that a project's evaluation `number` has a draw, or already exists from before draws
     were used.
     """
-    draw, evaluation = EvaluationDraw, Evaluation
+    draw = EvaluationDraw
+    evaluation = Evaluation
     drawn = select(draw.lot_id).where(draw.project_id == Project.id, draw.number == number)
     started = select(evaluation.id).where(evaluation.project_id == Project.id, evaluation.number == number)
     return or_(drawn.correlate(Project).exists(), started.correlate(Project).exists())

@@ -26,7 +26,8 @@ def answers() -> Iterator[Finding]:
     """Yield a finding where an evaluation's answers and respondents differ in number, or its figures differ from a
     recount.
     """
-    marks, answers_query = _select_row_count(EvaluationMark), _select_row_count(EvaluationAnswer)
+    marks = _select_row_count(EvaluationMark)
+    answers_query = _select_row_count(EvaluationAnswer)
     query = select(SubjectRow.code, Evaluation, marks, answers_query)
     query = query.join(SubjectRow, SubjectRow.id == Evaluation.project_id).order_by(Evaluation.id)
     for code, evaluation, respondent_count, answer_count in db.session.execute(query).all():

@@ -35,13 +35,15 @@ from micro_projects.supervision.evaluations.queries import is_silent
 
 ANSWER = N_("抽签抽到了您：这个项目把问题解决了吗？")
 HELP = N_("居民评价还有%(silent)d人没回答，可以打电话、送问卷")
-AWAIT_START, AWAIT_END = N_("用上一段时间后，抽签请居民评价"), N_("等抽到的居民评价")
+AWAIT_START = N_("用上一段时间后，抽签请居民评价")
+AWAIT_END = N_("等抽到的居民评价")
 HELPERS = frozenset({"worker", "affairs"})
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return what each settled project waits for, and the viewer's part in its evaluation."""
-    viewer, steps = scope.viewer, []
+    viewer = scope.viewer
+    steps = []
     rows = db.session.execute(
         *_select_projects(scope.place_ids, scope.code, viewer.id if viewer else 0, by_code=bool(scope.code))
     ).all()
@@ -55,7 +57,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
     }
     relations = load_relations(list(lagging))
     for row in rows:
-        record, args = build_record(row), {"code": row.code}
+        record = build_record(row)
+        args = {"code": row.code}
         if scope.code and row.lacks_number:  # boards and task lists already have every draw
             steps += [step for step in list_draw_steps(scope) if row.code in step.record.concerns]
             continue
@@ -65,7 +68,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
             continue
         steps.append(NextStep("evaluation.await_end", record, AWAIT_END, not_before=row.closes_at))
         if viewer and row.is_invited and row.closes_at > scope.now:
-            roles, people = frozenset({"resident"}), frozenset({viewer.id})
+            roles = frozenset({"resident"})
+            people = frozenset({viewer.id})
             steps.append(
                 NextStep(
                     "evaluation.answer",

@@ -135,7 +135,8 @@ def entries_like(entry_id: int) -> Select[int]:
     """Build the query for ids of all roll entries of this entry's person, who gets a new one if removed and
     re-added.
     """
-    given_entry, any_entry = get_alias(RollEntry, "this"), get_alias(RollEntry, "every")
+    given_entry = get_alias(RollEntry, "this")
+    any_entry = get_alias(RollEntry, "every")
     return (
         select(any_entry.id)
         .join(given_entry, given_entry.person_id == any_entry.person_id)
@@ -228,11 +229,9 @@ def list_pending_invitees(evaluation_id: int) -> list[InviteeRow]:
 
 def is_silent() -> ColumnElement[bool]:
     """Return the SQL condition that an invitee has neither answered nor declined and is still on the roll."""
-    mark, drawn_entry, current_entry = (
-        get_alias(EvaluationMark, "mark"),
-        get_alias(RollEntry, "drawn"),
-        get_alias(RollEntry, "listed"),
-    )
+    mark = get_alias(EvaluationMark, "mark")
+    drawn_entry = get_alias(RollEntry, "drawn")
+    current_entry = get_alias(RollEntry, "listed")
     answered = exists().where(
         mark.evaluation_id == EvaluationInvitation.evaluation_id,
         mark.entry_id == EvaluationInvitation.entry_id,

@@ -20,7 +20,8 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.rules import RATED_FROM
 
-FIRST, AGAIN = 1, 2
+FIRST = 1
+AGAIN = 2
 MOST = 200
 """The maximum rows on the page."""
 
@@ -61,7 +62,8 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
     ``place``, ``contractor`` or ``year``, most projects first.
     """
     key, name = GROUPS[by]
-    first, second = Evaluation.number == FIRST, Evaluation.number == AGAIN
+    first = Evaluation.number == FIRST
+    second = Evaluation.number == AGAIN
     judged = Evaluation.solved.is_not(None)
     judged_count = _count_matching(first & judged)
     query = _join_closed_evaluations(

@@ -135,7 +135,8 @@ def interval(yes: int, answers: int) -> tuple[int, int]:
     middle = 2 * yes + Z2
     spread = sqrt(Z2 * (Z2 + 4 * yes * (answers - yes) / answers))
     denominator = 2 * (answers + Z2)
-    low, high = (middle - spread) / denominator, (middle + spread) / denominator
+    low = (middle - spread) / denominator
+    high = (middle + spread) / denominator
     return max(0, floor(low * 10_000 + 1e-6)), min(10_000, ceil(high * 10_000 - 1e-6))
 
 

@@ -122,7 +122,9 @@ def _read_submitted_rank() -> int | None:
 @allow("evaluation.record")
 def note_call(code: str) -> Any:
     """Record the outcome of a call and move on to the next resident."""
-    project, form, outcome = project_queries.project(code), Answer(), request.form.get("outcome", "answered")
+    project = project_queries.project(code)
+    form = Answer()
+    outcome = request.form.get("outcome", "answered")
     spoke = outcome not in ("unreached", "declined")
 
     def save_outcome(at: datetime) -> None:
@@ -171,7 +173,8 @@ def entering(code: str) -> Any:
 @allow("evaluation.record")
 def enter(code: str) -> Any:
     """Record one answer entered by staff and redirect to a blank form."""
-    project, form = project_queries.project(code), StaffAnswerForm()
+    project = project_queries.project(code)
+    form = StaffAnswerForm()
     return handle_form(
         form,
         lambda at: answer_actions.record(get_actor(), project, form.who.data, form.said(), at),

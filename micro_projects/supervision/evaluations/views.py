@@ -23,7 +23,8 @@ from micro_projects.web.form_handling import handle_form
 @allow("evaluation.read")
 def evaluation(code: str) -> Any:
     """Show a project's evaluation rounds and results, with the visitor's own status."""
-    project, by = project_queries.project(code), get_actor_or_none()
+    project = project_queries.project(code)
+    by = get_actor_or_none()
     rounds = queries.list_rounds(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
     own_status = queries.get_resident_status(rounds[0], by.id, entry) if by and entry and rounds else None
@@ -48,7 +49,8 @@ def evaluate(code: str) -> Any:
 @allow("evaluation.answer")
 def answer(code: str) -> Any:
     """Record the resident's submitted answers and redirect to the evaluation page."""
-    project, form = project_queries.project(code), Answer()
+    project = project_queries.project(code)
+    form = Answer()
     return handle_form(
         form,
         lambda at: answer_actions.answer(get_actor(), project, form.said(), at),

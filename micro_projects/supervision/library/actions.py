@@ -35,7 +35,9 @@ LEARNED = N_("项目%(code)s“%(title)s”的经验：%(lesson)s")
 def enter(project_id: int, now: datetime) -> None:
     """Add a settled project to the library with its actual cost, and index its text for search."""
     source = queries.source(project_id)
-    project, account, text = source.project, source.settlement, source.text
+    project = source.project
+    account = source.settlement
+    text = source.text
     measure = queries.measured(project.proposal_id or 0)
     assert project.in_use_on is not None
     db.session.add(

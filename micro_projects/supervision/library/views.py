@@ -38,13 +38,13 @@ from micro_projects.web.transactions import begin_create
 @allow("library.read")
 def search(words: str = "") -> Any:
     """Show past projects matching the ``q``, ``kind`` and ``place`` arguments, or the newest."""
-    words, kind = clean_line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
-    kind, communities = (
-        kind if kind in KINDS else "",
-        {community.code: community for community in place_queries.communities()},
-    )
+    words = clean_line(request.args.get("q", "")[:MOST_TYPED])
+    kind = request.args.get("kind", "")
+    kind = kind if kind in KINDS else ""
+    communities = {community.code: community for community in place_queries.communities()}
     place = communities.get(request.args.get("place", ""))
-    rows, next_url = queries.search(words, kind, place.id if place else None) if words else [], ""
+    rows = queries.search(words, kind, place.id if place else None) if words else []
+    next_url = ""
     if not words:
         page = paging.page(
             queries.newest(kind, place.id if place else None, paging.after_id(), paging.SIZE + 1),
@@ -73,7 +73,8 @@ def search(words: str = "") -> Any:
 
 def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str, Any]:
     """Return the matching imported projects and their next page, which ``?imported`` shows alone."""
-    place_id, next_url = place.id if place else None, ""
+    place_id = place.id if place else None
+    next_url = ""
     if search_text:
         rows = imported_queries.search(weights(search_text, "") or {search_text: 1}, kind, place_id)
     elif paging.after_id() and "imported" not in request.args:
@@ -104,7 +105,8 @@ def past(code: str) -> Any:
 
 def _render_entry_page(code: str, refused: Refused | None = None) -> Any:
     """Return a past project's page with any error, and the HTTP status."""
-    entry, by = queries.past(code), get_actor_or_none()
+    entry = queries.past(code)
+    by = get_actor_or_none()
     text = queries.source(entry.past.project_id).text if entry.past.any_withheld else None
     page = render_template(
         "supervision/library/past.html",
@@ -181,7 +183,8 @@ def write_lesson(code: str) -> Any:
 @allow("library.copy")
 def copy(code: str) -> Any:
     """Create a draft proposal in the user's community from a past project and redirect to its editor."""
-    row, by = queries.past(code).past, get_actor()
+    row = queries.past(code).past
+    by = get_actor()
     return handle_form(
         None,
         lambda at: actions.copy(

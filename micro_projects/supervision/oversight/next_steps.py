@@ -15,19 +15,24 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight import rules, task_queries
 from micro_projects.supervision.oversight.findings.next_steps import list_finding_steps
 
-LOT, PANEL_DRAW = N_("准备监督员抽签"), N_("准备居民监督小组的抽签")
-CALL, PANEL_CALL = N_("征集居民监督员，可以报名"), N_("居民监督小组征集成员，可以报名")
+LOT = N_("准备监督员抽签")
+PANEL_DRAW = N_("准备居民监督小组的抽签")
+CALL = N_("征集居民监督员，可以报名")
+PANEL_CALL = N_("居民监督小组征集成员，可以报名")
 SERVE = N_("到现场看看并记录")
 RECRUIT = N_("缺少监督员：请邀请居民报名")
 RECRUIT_OR_NAME = N_("缺少监督员：请邀请居民报名，或由召集人指定成员代任")
-UNFILLED, GIVE_UP = N_("长期没有人报名做监督员"), N_("提请终止，由议事会决定是否继续等")
+UNFILLED = N_("长期没有人报名做监督员")
+GIVE_UP = N_("提请终止，由议事会决定是否继续等")
 LONGEST_VACANCY = timedelta(days=30)
-AWAIT_VOLUNTEERS, AWAIT_DRAW = N_("等居民报名做监督员"), N_("等监督员抽签的公开号码")
+AWAIT_VOLUNTEERS = N_("等居民报名做监督员")
+AWAIT_DRAW = N_("等监督员抽签的公开号码")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return the steps of calls for supervisors and of findings."""
-    viewer, own = scope.viewer, []
+    viewer = scope.viewer
+    own = []
     if viewer and ("supervisor" in viewer.roles or (viewer.rolls and not viewer.is_bound_by(rules.NOT_FREE))):
         own = list(task_queries.own_projects(viewer, scope.now))
     calls = task_queries.list_calls(scope) if viewer is None or viewer.roles or own else []
@@ -39,12 +44,14 @@ def list_steps(scope: Scope) -> list[NextStep]:
 
 def _list_call_steps(scope: Scope, calls: Sequence[Any]) -> Iterator[NextStep]:
     """Yield what each project that lacks a supervisor waits for. One draw serves all projects of a panel."""
-    roles, panels = get_roles("supervision.prepare_lot"), set()
+    roles = get_roles("supervision.prepare_lot")
+    panels = set()
     for call in calls:
         is_vacant = call.vacant_since or (call.panel_id and call.is_neglected)
         if call.is_served and not (call.lot_due_at or is_vacant):
             continue
-        record, args = build_record(call), {"code": call.code}
+        record = build_record(call)
+        args = {"code": call.code}
         is_needed = not call.is_served or call.is_neglected
         if call.draw_at or (call.lot_due_at and call.panel_id in panels):
             yield NextStep("supervision.await_draw", record, AWAIT_DRAW, not_before=call.draw_at)
@@ -54,7 +61,8 @@ def _list_call_steps(scope: Scope, calls: Sequence[Any]) -> Iterator[NextStep]:
             )
         elif call.lot_due_at:
             panels |= {call.panel_id} - {None}
-            what, people = PANEL_DRAW if call.panel_id else LOT, scope.find_people(roles, call.place_id)
+            what = PANEL_DRAW if call.panel_id else LOT
+            people = scope.find_people(roles, call.place_id)
             yield NextStep(
                 "supervision.prepare_lot",
                 record,
@@ -83,7 +91,8 @@ def _iter_vacancy_steps(scope: Scope, call: Any) -> Iterator[NextStep]:
     if call.vacant_since is None or call.is_ending or call.state not in TERMINABLE:
         return
     if max(call.vacant_since, call.continued_at or call.vacant_since) + LONGEST_VACANCY <= scope.now:
-        officer, page = frozenset({"officer"}), Link("projects.propose_termination", {"code": call.code})
+        officer = frozenset({"officer"})
+        page = Link("projects.propose_termination", {"code": call.code})
         remedy = Remedy(GIVE_UP, page, officer, scope.find_people(officer, call.place_id))
         yield NextStep(
             "supervision.fill_vacancy",
@@ -98,11 +107,13 @@ def _list_resident_steps(
     viewer: Actor, projects: Sequence[task_queries.ProjectSupervision], calls: Mapping[str, Any]
 ) -> Iterator[NextStep]:
     """Yield the viewer's optional steps: to visit what they supervise, and to volunteer once per call."""
-    people, panels = frozenset({viewer.id}), set()
+    people = frozenset({viewer.id})
+    panels = set()
     for project in projects:
         if (call := calls.get(project.code)) is None:
             continue
-        record, args = build_record(call), {"code": call.code}
+        record = build_record(call)
+        args = {"code": call.code}
         if project.serves and call.state not in rules.REPORTING:
             yield NextStep(
                 "supervision.visit",
@@ -116,10 +127,8 @@ def _list_resident_steps(
             )
         elif not project.serves and call.panel_id not in panels:
             panels |= {call.panel_id} - {None}
-            what, due = (
-                PANEL_CALL if call.panel_id else CALL,
-                None if call.vacant_since or call.is_neglected else call.consent_until,
-            )
+            what = PANEL_CALL if call.panel_id else CALL
+            due = None if call.vacant_since or call.is_neglected else call.consent_until
             yield NextStep(
                 "supervision.volunteer",
                 record,

@@ -141,7 +141,8 @@ def _select_own_call(project_id: int, actor: Actor, now: datetime) -> Executable
 
 def _select_supervised_count(person_id: int) -> ScalarSelect[int]:
     """Return a subquery counting the unfinished projects that a person supervises."""
-    seat, project = get_alias(Supervisor, "seat"), get_alias(Project, "its")
+    seat = get_alias(Supervisor, "seat")
+    project = get_alias(Project, "its")
     query = select(func.count()).select_from(seat).join(project, project.id == seat.project_id)
     query = query.where(seat.person_id == person_id, seat.state == "serving", project.state.not_in(FINISHED))
     return query.scalar_subquery()

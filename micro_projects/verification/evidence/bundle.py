@@ -100,10 +100,8 @@ def _iter_content_files(scope: Scope, heads: list[LogHead]) -> Files:
 
 def _build_open_data_files(scope: Scope, heads: list[LogHead]) -> dict[str, bytes]:
     """Return the open data files for the bundle's entries by name, exactly as the verifier regenerates them."""
-    sizes, session_conditions = (
-        queries.sizes(heads),
-        [queries.match_related_sessions(scope, head) for head in heads],
-    )
+    sizes = queries.sizes(heads)
+    session_conditions = [queries.match_related_sessions(scope, head) for head in heads]
     if scope.project is None:
         return export.files(scope.place.code, scope.year, sizes, session_conditions)
     return export.files_of_project(scope.project, sizes, session_conditions) if scope.born else {}
@@ -113,7 +111,8 @@ def _iter_log_files(scope: Scope, head: LogHead) -> Files:
     """Yield (path, content) for one log's files in an evidence bundle: checkpoint, entries, keys, attachments,
     proofs and tiles.
     """
-    code, in_scope = head.log.code, queries.match_bundle_entries(scope, head)
+    code = head.log.code
+    in_scope = queries.match_bundle_entries(scope, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()
     for entry, parts in entry_json.read(head.log.id, in_scope, as_text=True):

@@ -242,7 +242,8 @@ def match_related_sessions(about: Scope, head: LogHead) -> ColumnElement[bool]:
 
     Only sessions with minutes count: until then the agenda can grow, and a checkpoint's bundle must not change.
     """
-    subject, minutes = get_alias(SubjectRow, "matter"), get_alias(LogEntry, "minutes")
+    subject = get_alias(SubjectRow, "matter")
+    minutes = get_alias(LogEntry, "minutes")
     sessions = select(AgendaItem.session_id).join(subject, subject.id == AgendaItem.subject_id)
     minuted = select(minutes.subject_id).where(
         minutes.subject_kind == "session",

@@ -22,7 +22,8 @@ class Tree:
     @staticmethod
     def _above(level: bytearray) -> bytearray:
         """Return the concatenated parent hashes of a level's complete pairs."""
-        parents, children = bytearray(), bytes(level)
+        parents = bytearray()
+        children = bytes(level)
         step = 2 * merkle.HASH_BYTES
         for offset in range(0, len(children) - step + 1, step):
             parents += merkle.node_hash(

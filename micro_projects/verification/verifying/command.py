@@ -19,12 +19,15 @@ from micro_projects.verification.verifying.reading.sources import open_record
 from micro_projects.verification.verifying.report import Report, Unreadable
 from micro_projects.verification.verifying.runner import NAMES, examine
 
-CLEAN, FAULTS, UNREADABLE = 0, 1, 2
+CLEAN = 0
+FAULTS = 1
+UNREADABLE = 2
 
 
 def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = None) -> int:
     """Run the verifier with the arguments `argv`, print the report and return the exit status."""
-    out, err = out or sys.stdout, err or sys.stderr
+    out = out or sys.stdout
+    err = err or sys.stderr
     args = _build_parser().parse_args(argv)
     language = messages.choose_language(args.lang)
     if isinstance(out, io.TextIOWrapper):  # redirected output on Windows accepts only its code page

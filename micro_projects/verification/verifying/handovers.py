@@ -42,10 +42,8 @@ def follow(
     added_keys: dict[note.Verifier, int] = {}
     for handover in handovers:
         with suppress(strict_json.Malformed, note.BadNote):
-            index, keys = (
-                strict_json.number(strict_json.mapping(handover, "disclosure"), "index"),
-                [*trusted, *added_keys],
-            )
+            index = strict_json.number(strict_json.mapping(handover, "disclosure"), "index")
+            keys = [*trusted, *added_keys]
             if index >= since and (key := _verify_added_key(handover, index, keys)) and key not in keys:
                 added_keys[key] = index
     return added_keys
@@ -59,10 +57,12 @@ def _verify_added_key(handover: Any, index: int, keys: Sequence[note.Verifier]) 
     """
     head = checkpoint.parse(note.open_note(strict_json.text(handover, "checkpoint"), keys).text)
     form = strict_json.mapping(handover, "disclosure")
-    entry, manifest = strict_json.text(form, "entry").encode(), strict_json.text(form, "manifest").encode()
+    entry = strict_json.text(form, "entry").encode()
+    manifest = strict_json.text(form, "manifest").encode()
     proof = [strict_json.hash_of(node, "proof") for node in strict_json.texts(handover, "proof")]
     part = strict_json.mapping(strict_json.mapping(form, "parts"), "facts")
-    facts, fields = strict_json.text(part, "text").encode(), strict_json.load(entry)
+    facts = strict_json.text(part, "text").encode()
+    fields = strict_json.load(entry)
     hashes = {
         strict_json.text(line, "name"): line.get("hash")
         for line in strict_json.get_list(strict_json.load(manifest), "parts")

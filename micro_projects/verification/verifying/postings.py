@@ -13,7 +13,8 @@ from micro_projects.verification.verifying.case import Entry, LogPosition, Verif
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
 from micro_projects.verification.verifying.report import ReportLine, fault
 
-MONTH, YEAR = "money.month", "money.year"
+MONTH = "money.month"
+YEAR = "money.year"
 POSTING = tuple(sorted({f"money.{act}" for act, _, _ in FLOWS}))
 """The entry kinds that move money. Each holds only postings of the type it is named after."""
 _CYCLE_PREFIX = re.compile(r"(.+)-R?[0-9]+$", re.ASCII)
@@ -102,7 +103,8 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
             if posting.number <= ledger.last:
                 yield fault(entry.where, "posting_order", number=posting.number)
             ledger.last = max(ledger.last, posting.number)
-            ledger.postings[posting.number], ledger.where[posting.number] = posting, entry
+            ledger.postings[posting.number] = posting
+            ledger.where[posting.number] = entry
             if posting.act == "bring":
                 ledger.brought.append((entry, strict_json.text(facts, "carried_from"), posting.fen))
 

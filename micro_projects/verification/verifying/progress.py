@@ -8,7 +8,9 @@ from collections.abc import Iterable, Iterator, Sized
 from typing import TextIO, TypeVar
 
 T = TypeVar("T")
-_AFTER, _EVERY, _WIDTH = 1.0, 0.1, 30
+_AFTER = 1.0
+_EVERY = 0.1
+_WIDTH = 30
 
 
 class Progress:

@@ -56,7 +56,9 @@ class Unreadable(Exception):  # noqa: N818 - reads as what it says
         it.
         """
         super().__init__(code)
-        self.where, self.code, self.facts = where, code, facts
+        self.where = where
+        self.code = code
+        self.facts = facts
 
 
 class BrokenFile(Exception):  # noqa: N818 - reads as what it says

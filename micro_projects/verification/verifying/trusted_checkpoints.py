@@ -52,8 +52,10 @@ def _parse_qr_url(url: str) -> TrustedCheckpoint:
     except ValueError:
         raise Unreadable(url, "known_unreadable") from None
     path = _QR_PATH.fullmatch(parts.path)
-    size, root = params.get("s", ""), params.get("r", "")
-    content, key = params.get("h", ""), params.get("k", "")
+    size = params.get("s", "")
+    root = params.get("r", "")
+    content = params.get("h", "")
+    key = params.get("k", "")
     is_valid = _SIZE.fullmatch(size) and _HASH.fullmatch(root) and _HASH.fullmatch(content)
     if path is None or not is_valid or not _FINGERPRINT.fullmatch(key):
         raise Unreadable(url, "known_unreadable")

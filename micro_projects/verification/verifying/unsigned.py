@@ -34,10 +34,8 @@ def _get_unsigned_range(first_entry: Entry) -> tuple[int, int]:
     """Return the index range (first, end) of the previous log's unsigned entries whose hashes a successor's
     `log.begun` entry lists. Raises `Malformed` if the list is invalid.
     """
-    held_size, (count, rest) = (
-        strict_json.number(first_entry.facts, "held_size"),
-        divmod(len(first_entry.leaves), HASH),
-    )
+    held_size = strict_json.number(first_entry.facts, "held_size")
+    (count, rest) = divmod(len(first_entry.leaves), HASH)
     if rest or count > held_size or (count and held_size > MOST_LEAVES):
         raise strict_json.Malformed(LEAVES)
     return held_size - count, held_size
@@ -51,7 +49,8 @@ def check_unsigned_entries(case: VerificationRun, begun: Entry) -> Iterator[Repo
     """
     if "held_size" not in strict_json.mapping(begun.facts):
         return
-    name, (first, held_size) = strict_json.text(begun.facts, "predecessor"), _get_unsigned_range(begun)
+    name = strict_json.text(begun.facts, "predecessor")
+    (first, held_size) = _get_unsigned_range(begun)
     predecessor = case.logs.get(name)
     signed_size = (
         predecessor.head.size

@@ -20,7 +20,8 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
         it.
         """
         super().__init__(code, detail)
-        self.code, self.detail = code, detail
+        self.code = code
+        self.detail = detail
 
     @property
     def is_alarm(self) -> bool:

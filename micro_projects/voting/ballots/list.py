@@ -147,7 +147,8 @@ def filter_projects(
     """Return the ballot's list items, with what the voter ticked or typed: those matching the filter, and chosen
     ones that do not match but stay visible.
     """
-    chosen_codes, ranks_or_points = set(form.named(ballot_form)), form.page.data.beside
+    chosen_codes = set(form.named(ballot_form))
+    ranks_or_points = form.page.data.beside
     rivals = _map_exclusive_rivals(lines)
     matching: list[BallotItem] = []
     chosen_unmatched: list[BallotItem] = []
@@ -207,7 +208,8 @@ class ComparisonRow(NamedTuple):
 
 def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, ProjectText]) -> list[ComparisonRow]:
     """Build the comparison table for the projects, omitting rows that are empty for all of them."""
-    rivals, empty_text = _map_exclusive_rivals(shown), ProjectText("", "", "", "")
+    rivals = _map_exclusive_rivals(shown)
+    empty_text = ProjectText("", "", "", "")
     project_texts = [texts.get(line.code, empty_text) for line in shown]
     rows = [
         ComparisonRow(_("费用"), [str(line.cost) for line in shown]),

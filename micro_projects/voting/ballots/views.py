@@ -84,7 +84,8 @@ def _try_fast_cast(code: str) -> Response | None:
     Returns the receipt response, or None, leaving the request to the ordinary view, if the voter is not signed in,
     wants to change the ballot or is refused.
     """
-    submission, identity = SubmittedBallot.of(request.form), sessions.read_unverified_user_id()
+    submission = SubmittedBallot.of(request.form)
+    identity = sessions.read_unverified_user_id()
     if identity is None or submission.change:
         return None
     person_id, epoch = identity

@@ -70,14 +70,17 @@ def _build_start_url(shift: BoothShift) -> str:
 @allow("ballot.cast_by_code")
 def tablet_typed(token: str) -> Any:
     """Check the one-time code typed on the tablet and, if it is valid, redirect to the ballot."""
-    shift, form = booth_queries.tablet_or_404(token), BoothCode()
+    shift = booth_queries.tablet_or_404(token)
+    form = BoothCode()
     if not form.validate():
         return _render_start_page(shift, form, 422)
     try:
         checkin = code_validation.booth(shift, form.code.data)
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
-        form.code.data, form.code.raw_data = "", None  # Do not show the input to the next voter.
+        # Do not show the input to the next voter.
+        form.code.data = ""
+        form.code.raw_data = None
         return _render_start_page(shift, form, refused.refusal.status)
     clear_secret(_build_cast_url(shift), now())
     response = build_private_response(redirect(url_for("voting.tablet_ballot", token=token), 303))

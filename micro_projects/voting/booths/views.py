@@ -76,7 +76,9 @@ def _render_shifts(round_: Round, form: OpenShift, refused: Refused | None = Non
 @allow("booth.open")
 def open_booth(code: str) -> Any:
     """Announce a booth shift from the submitted form."""
-    round_, form, by = _require_booth_round(code), OpenShift(), get_actor()
+    round_ = _require_booth_round(code)
+    form = OpenShift()
+    by = get_actor()
     return handle_form(
         form,
         lambda at: actions.open_shift(
@@ -133,7 +135,8 @@ def _render_shift(
 @allow("booth.check_in")
 def find_at_booth(code: str, number: int) -> Any:
     """Search for a voter by ID number or household. Uses POST so that neither appears in a URL."""
-    round_, form = _require_booth_round(code), FindVoter()
+    round_ = _require_booth_round(code)
+    form = FindVoter()
     shift = booth_queries.shift_or_404(round_.id, number)
     enrolment.require_whole(round_)
     return _render_shift(round_, shift, form, code_pages.search_voters(round_.id, form))
@@ -143,7 +146,8 @@ def find_at_booth(code: str, number: int) -> Any:
 @allow("booth.check_in")
 def check_in(code: str, number: int) -> Any:
     """Check a voter in and redirect to the page that shows the one-time code."""
-    round_, by = _require_booth_round(code), get_actor()
+    round_ = _require_booth_round(code)
+    by = get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     code_url = url_for("voting.given_code", code=code, number=number)
 
@@ -185,7 +189,8 @@ def given_code(code: str, number: int) -> Any:
 @allow("booth.close")
 def close_booth(code: str, number: int) -> Any:
     """Close a booth shift early."""
-    round_, by = _require_booth_round(code), get_actor()
+    round_ = _require_booth_round(code)
+    by = get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     with publish() as at:
         actions.close_shift(by, round_, shift, at)

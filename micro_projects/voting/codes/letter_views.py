@@ -70,7 +70,8 @@ def _render_letters_page(
 @allow("code.issue")
 def print_letters(code: str) -> Any:
     """Issue codes for a grid's next batch of voting letters and return the PDF, which is never stored."""
-    round_, form = _require_letter_round(code), Letters()
+    round_ = _require_letter_round(code)
+    form = Letters()
     grid = parse_integer(form.grid.data or "")
     try:
         _require_no_newer_run(round_, form)
@@ -86,7 +87,8 @@ def print_again(code: str, number: int) -> Any:
     """Reprint a batch of voting letters whose PDF was not received: its voters get new codes and the old ones are
     cancelled.
     """
-    round_, form = _require_letter_round(code), Letters()
+    round_ = _require_letter_round(code)
+    form = Letters()
     try:
         _require_no_newer_run(round_, form)
         return _issue_and_print(
@@ -102,7 +104,8 @@ def print_again(code: str, number: int) -> Any:
 @allow("code.issue")
 def find_for_letter(code: str) -> Any:
     """Search for voters by household or ID number. Uses POST so that neither appears in a URL."""
-    round_, form = _require_letter_round(code), FindVoter()
+    round_ = _require_letter_round(code)
+    form = FindVoter()
     return _render_letters_page(round_, form, pages.search_voters(round_.id, form))
 
 

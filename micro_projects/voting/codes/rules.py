@@ -11,17 +11,21 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds.rules import ROUND_VOID
 
-LETTER_LENGTH, LETTER_GROUP = 18, 3
-"""Six groups of three characters: 84.8 random bits plus a check character, too many to guess."""
-BOOTH_LENGTH, BOOTH_GROUP = 8, 4
-"""34.8 random bits: `BOOTH_TRIES` guesses hit one of twenty active codes with a chance of 1 in 25 million."""
+# Six groups of three characters: 84.8 random bits plus a check character, too many to guess.
+LETTER_LENGTH = 18
+LETTER_GROUP = 3
+# 34.8 random bits: `BOOTH_TRIES` guesses hit one of twenty active codes with a chance of 1 in 25 million.
+BOOTH_LENGTH = 8
+BOOTH_GROUP = 4
 MOST_LETTERS = 200
 """Letters per PDF: what a worker can fold and seal in a morning, or reprint after a paper jam."""
 BOOTH_LIFE = timedelta(minutes=15)
 TICKET_LIFE = timedelta(minutes=15)
 """Time allowed between typing a code and casting the ballot."""
-LETTER_TRIES, ALL_TRIES, BOOTH_TRIES = 10, 2_000, 60
-"""Wrong codes allowed within `community.people.rules.WINDOW`: per IP address, in total, and per tablet."""
+# Wrong codes allowed within `community.people.rules.WINDOW`: per IP address, in total, and per tablet.
+LETTER_TRIES = 10
+ALL_TRIES = 2_000
+BOOTH_TRIES = 60
 LATE_ENTRY = timedelta(minutes=10)
 """How long after its start a shift may still be announced."""
 

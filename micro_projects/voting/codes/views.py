@@ -174,7 +174,8 @@ def cast(at: CodeBallotContext, start: str) -> Response:
     if form.change.data:
         return set_no_referrer(ballot_pages.render_ballot(at.round, form, at.way))
     try:
-        ballot, word = form.ballot(at.round.form), form.own_word()
+        ballot = form.ballot(at.round.form)
+        word = form.own_word()
         with begin_write(shared=True) as cast_at:
             receipt = actions.cast_by_code(
                 actions.VISITOR, at.proof, at.round, ballot, word, cast_at, sheet=form.page.data.sheet

@@ -212,7 +212,8 @@ def difference(base: Outcome, other: Outcome) -> Difference:
         return Difference(gained, lost)
     top_loss = max(lost, key=lambda project: (scores[project], -lost.index(project)))
     turn = next(turn for turn in other.counted.allocation.turns if turn.project == top_loss)
-    trace, data = other.counted.allocation.trace, other.counted.data
+    trace = other.counted.allocation.trace
+    data = other.counted.data
     supporters = (
         times for ballot, times in data.ballots if top_loss in _get_supported_projects(data, ballot)
     )

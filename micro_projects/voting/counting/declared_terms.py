@@ -98,11 +98,9 @@ def parse_terms(value: Any, line: int) -> DeclaredTerms:
     for key in value:
         require(key in _KNOWN_KEYS, BAD_TERMS, line=line, what=key[:40])
     reader = _TermsReader(value, line)
-    overshoot, step, rounding_unit = (
-        reader.figure("overshoot", 0),
-        reader.figure("step", None),
-        reader.figure("whole", 1),
-    )
+    overshoot = reader.figure("overshoot", 0)
+    step = reader.figure("step", None)
+    rounding_unit = reader.figure("whole", 1)
     require(overshoot is not None and overshoot >= 0, BAD_TERMS, line=line, what="overshoot")
     require(step is None or step > 0, BAD_TERMS, line=line, what="step")
     require(rounding_unit is not None and rounding_unit > 0, BAD_TERMS, line=line, what="whole")

@@ -71,7 +71,8 @@ def write_json(
     `about`: description, currency, dates and so on. `unit`: minor units per currency unit. `more`: extra top-level
     keys, ignored when counting.
     """
-    data, rule = counted.data, counted.rule
+    data = counted.data
+    rule = counted.rule
     step = Fraction(1 if rule.step is None else rule.step) / unit
     min_score = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
     terms = DeclaredTerms(
@@ -191,7 +192,8 @@ class _JsonValidator:
         """Create a validator for a voting round's parsed JSON `value`; the source `text` gives errors their line
         numbers.
         """
-        self.value, self._text = value, text
+        self.value = value
+        self._text = text
 
     def line(self, mark: str) -> int:
         """Return the number of the first line that contains `mark`, or 1 if none does."""

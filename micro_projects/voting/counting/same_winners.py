@@ -86,7 +86,10 @@ class _RankingSearch:
         `reach` bounds the scores, `contest` lists the competing projects and `terms` holds the funding constraints.
         `at` says whether each project meets the score threshold: "in", "out" or "either".
         """
-        self.terms, self.contest, self.at, self.winners = terms, contest, at, winners
+        self.terms = terms
+        self.contest = contest
+        self.at = at
+        self.winners = winners
         budget = reach.data.budget
         self.start = BudgetState(budget, rule.overshoot * budget)
         self.before = [

@@ -28,7 +28,8 @@ HEADS = (N_("名次"), N_("入选"), N_("得分"), N_("费用"), N_("项目"))
 TIES = N_("影响结果的并列：")
 NOTES = N_("读文件时发现：")
 REASONS = N_("逐项说明：")
-UNREADABLE, REFUSED = 2, 1
+UNREADABLE = 2
+REFUSED = 1
 
 
 @click.command("tally")

@@ -13,7 +13,9 @@ TieRule = Literal["file", "cost", "id", "lot"]
 Key = tuple[Any, ...]
 """A sort key for projects; comparable only with keys from the same tie-breaking rule."""
 
-DRAWN, UNDRAWN, SUPPOSED = 0, 1, 2
+DRAWN = 0
+UNDRAWN = 1
+SUPPOSED = 2
 
 
 @dataclass(frozen=True, slots=True)

@@ -88,7 +88,8 @@ def prepare_records(round_: Round, sealed: Sequence[Content] | None = None) -> D
     records.
     """
     rows = list(decrypt_ballots(round_) if sealed is None else sealed)
-    count, invalid = len(rows), round_.invalid
+    count = len(rows)
+    invalid = round_.invalid
     if "paper" in round_.channels.split():
         rows += [
             paper_marks.add_dummy_receipt(content, round_.receipts)
@@ -112,7 +113,8 @@ def unseal(
     decrypted = rows if isinstance(rows, DecryptedBallots) else prepare_records(round_, rows)
     require(round_.ballots is None and decrypted.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
     _insert_records(round_.id, decrypted.records)
-    round_.invalid, round_.ballots = decrypted.invalid, len(decrypted.records)
+    round_.invalid = decrypted.invalid
+    round_.ballots = len(decrypted.records)
     audit_trail.write_audit_entry(by, "round.unseal", round_.ref, now, ballots=len(decrypted.records))
     if decrypted.sealed <= AT_ONCE:
         finish_opening(by, round_, now)
@@ -173,7 +175,9 @@ def prepare_count(round_: Round) -> PreparedCount:
     """Count the round's records and explain the result. Records are immutable, so no lock is needed."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
-    result, opened_at, votes = decryption_queries.counted(round_), round_.opened_at, recounted(round_)
+    result = decryption_queries.counted(round_)
+    opened_at = round_.opened_at
+    votes = recounted(round_)
     with progress.track(round_.code) as report:
         explanations = {} if result.needs_lot else explain(result, report, pause)
     return PreparedCount(result, explanations, opened_at, votes)

@@ -58,7 +58,8 @@ def recount_round(round_: Round) -> Recount:
     Raises `Refused` if no residents' ballots have been counted.
     """
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
-    result, lines = decryption_queries.counted(round_), queries.result(round_.id)
+    result = decryption_queries.counted(round_)
+    lines = queries.result(round_.id)
     rows = tuple(
         Row(
             code=line.project.code,

@@ -61,7 +61,8 @@ def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     """Store an uploaded file of paper ballots as one finished data entry session and return it, without validation
     or an audit entry.
     """
-    entry_pass, at = _begin_pass(by, round_, "file", now), bulk.encode_instant(now)
+    entry_pass = _begin_pass(by, round_, "file", now)
+    at = bulk.encode_instant(now)
     common_values = (round_.id, entry_pass.id, by.id, at)
     rows = [(*common_values, serial, marks.content, marks.reason) for serial, marks in lines]
     bulk.insert_rows(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
@@ -201,7 +202,8 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
     require(not totals.differing, paper_rules.DIFFERENCES_OPEN, count=totals.differing)
     ballots = totals.valid + totals.invalid
     require(in_box == ballots, paper_rules.BOX_DIFFERS, in_box=in_box, entered=ballots)
-    deadline, sheets = queries.deadline(round_), paper_queries.account(round_.id)
+    deadline = queries.deadline(round_)
+    sheets = paper_queries.account(round_.id)
     require(now <= deadline or because, paper_rules.LATE_BECAUSE, until=deadline)
     db.session.add(PaperFinish(round_id=round_.id, by_id=by.id, at=now, in_box=in_box, because=because))
     db.session.flush()

@@ -211,9 +211,12 @@ def _select_differing_entries(round_ids: Sequence[int], digits: str | None) -> E
 
     `digits` limits it to one serial number.
     """
-    first, second = aliased(PaperEntry), aliased(PaperEntry)
-    first_pass, second_pass = aliased(PaperPass), aliased(PaperPass)
-    first_person, second_person = aliased(Person), aliased(Person)
+    first = aliased(PaperEntry)
+    second = aliased(PaperEntry)
+    first_pass = aliased(PaperPass)
+    second_pass = aliased(PaperPass)
+    first_person = aliased(Person)
+    second_person = aliased(Person)
     query = (
         select(first, second, first_person.public_name, second_person.public_name, PaperSettlement)
         .join(

@@ -46,11 +46,13 @@ def check(
 ) -> ValidatedUpload:
     """Validate an uploaded file as this worker's ballot entries. Raises `Refused` if it cannot be read at all."""
     table = double_entry_table.table(data, told)
-    rows, faults = table.rows, table.faults
+    rows = table.rows
+    faults = table.faults
     valid_rows: list[tuple[str, Marks]] = []
     line_by_serial: dict[str, int] = {}
     ambiguous_lines: list[str] = []
-    terms, numbers = queries.terms(round_), double_entry_queries.numbers(round_.id)
+    terms = queries.terms(round_)
+    numbers = double_entry_queries.numbers(round_.id)
     for row, serial in _filter_valid_serials(round_, person_id, rows, line_by_serial, faults):
         try:
             valid_rows.append((serial, paper_marks.read(row.cells["marks"], terms, numbers)))

@@ -48,7 +48,8 @@ def paper_sample(code: str) -> Any:
 @allow("paper.enter")
 def paper_upload_check(code: str) -> Any:
     """Validate the uploaded table and show its errors. Valid rows await confirmation; no ballot is entered yet."""
-    round_, form = round_for(code, "paper.enter"), UploadForm()
+    round_ = round_for(code, "paper.enter")
+    form = UploadForm()
     if "token" not in request.form and not form.validate():
         return _render_upload_form(round_, form, None), 422
     data, file = pending_files.read_upload(form.file, f"{_build_upload_key(round_)}:file")
@@ -80,7 +81,8 @@ def paper_upload_check(code: str) -> Any:
 @allow("paper.enter")
 def paper_upload_confirm(code: str) -> Any:
     """Enter the validated rows: all of them, or none if one can no longer be entered."""
-    round_, form = round_for(code, "paper.enter"), ConfirmForm()
+    round_ = round_for(code, "paper.enter")
+    form = ConfirmForm()
     token = form.token.data or ""
     valid_rows = upload.parse_stored_rows(pending_files.load_pending_file(token, _build_upload_key(round_)))
     with begin_write() as at:

@@ -57,7 +57,8 @@ def paper_entry(code: str) -> Any:
 @allow("paper.enter")
 def paper_enter(code: str) -> Any:
     """Enter one paper ballot; a minus sign in place of the serial undoes the latest entry."""
-    round_, form = round_for(code, "paper.enter"), EntryForm()
+    round_ = round_for(code, "paper.enter")
+    form = EntryForm()
     typed_serial = (form.serial.data or "").strip()
 
     def enter_ballot(at: datetime) -> str:
@@ -137,7 +138,8 @@ def paper_finish_pass(code: str) -> Any:
 @allow("paper.close_pass")
 def paper_close_pass(code: str) -> Any:
     """Finish another worker's session of entering paper ballots on their behalf."""
-    round_, worker_id = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
+    round_ = round_for(code, "paper.close_pass")
+    worker_id = request.form.get("whose", 0, type=int)
     with begin_write() as at:
         actions.close_pass(get_actor(), round_, worker_id, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
@@ -183,7 +185,8 @@ def paper_difference(code: str, serial: str) -> Any:
 @allow("paper.settle")
 def paper_settle(code: str, serial: str) -> Any:
     """Settle a disputed ballot with a third person's reading."""
-    round_, form = round_for(code, "paper.settle"), SettleForm()
+    round_ = round_for(code, "paper.settle")
+    form = SettleForm()
     return handle_form(
         None,
         lambda at: actions.settle(
@@ -227,7 +230,8 @@ def paper_finish(code: str) -> Any:
 @allow("paper.finish")
 def paper_finish_post(code: str) -> Any:
     """Declare paper entry complete and publish its figures."""
-    round_, form = round_for(code, "paper.finish"), FinishForm()
+    round_ = round_for(code, "paper.finish")
+    form = FinishForm()
     return handle_form(
         form,
         lambda at: actions.finish(get_actor(), round_, form.in_box.data or 0, form.because.data or "", at),

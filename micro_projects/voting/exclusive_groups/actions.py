@@ -54,6 +54,7 @@ def end(by: Actor, cycle: Cycle, group: ExclusiveGroup, now: datetime) -> None:
     require(group.ended_at is None, rules.ENDED)
     for member in queries.members(group.id):
         member.ended_at = now
-    group.ended_by, group.ended_at = by.id, now
+    group.ended_by = by.id
+    group.ended_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "ballot.ungroup", cycle.ref, now, number=group.number)

@@ -56,7 +56,8 @@ def place_taken() -> ColumnElement[bool]:
     """Return a SQL condition on `Proposal`: another member of its mutually exclusive group is approved, or was
     refused and may still be approved on review.
     """
-    own_member, other_member = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
+    own_member = get_alias(ExclusiveMember, "own")
+    other_member = get_alias(ExclusiveMember, "other")
     rival = get_alias(Proposal, "rival")
     query = select(own_member.group_id).join(other_member, other_member.group_id == own_member.group_id)
     query = query.join(rival, rival.id == other_member.proposal_id).where(rival.state.in_(TAKEN))

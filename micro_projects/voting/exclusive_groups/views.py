@@ -54,7 +54,8 @@ def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused |
 @allow("ballot.group")
 def make_group(place: str, year: Slug) -> Any:
     """Create an exclusive group from the ticked proposals."""
-    cycle, form = _require_managed_cycle(place, year), GroupForm()
+    cycle = _require_managed_cycle(place, year)
+    form = GroupForm()
     return handle_form(
         form,
         lambda at: actions.make(get_actor(), cycle, form.reason.data, form.proposals.data, at),

@@ -124,10 +124,8 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
         not waits_after_void(rounds[-1], now) and freezing_queries.lacks_money(rounds[-1]),
         rules.NOT_ROUND_YET,
     )
-    ready, remaining_budget = (
-        [candidate.proposal for candidate in candidates if candidate.standing.ready],
-        budget_of(cycle),
-    )
+    ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
+    remaining_budget = budget_of(cycle)
     _leave_off_ballot(
         by, [candidate for candidate in candidates if not candidate.standing.ready], now, no_list=True
     )
@@ -191,7 +189,8 @@ def list_unready_past_deadline(
     ]
     if not released:
         return []
-    calendar, days = place_queries.calendar(), cycle.pack.freeze_days
+    calendar = place_queries.calendar()
+    days = cycle.pack.freeze_days
     return [
         candidate
         for candidate, posted_at in released

@@ -33,7 +33,8 @@ def frozen(
 
     Pass `roll_size` if voters are already counted.
     """
-    ruleset, budget = cycle.pack.for_procedure(simplified), budget_of(cycle)
+    ruleset = cycle.pack.for_procedure(simplified)
+    budget = budget_of(cycle)
     if simplified and ruleset.resolve_by == "council":  # leave the rest to other batches
         budget = min(budget, Money.sum(line.cost for line in lines))
     return {
@@ -84,7 +85,8 @@ def budget_of(cycle: Cycle) -> Money:
 
 def compute_max_project_cost(cycle: Cycle) -> Money:
     """Return the highest cost one project could be funded at in a round frozen now, including any usable overshoot."""
-    ruleset, budget = cycle.pack, budget_of(cycle)
+    ruleset = cycle.pack
+    budget = budget_of(cycle)
     if ruleset.ballot_form == "budgeted":
         return budget
     return budget + ruleset.share(_compute_overshoot_allowance(cycle, budget), budget)

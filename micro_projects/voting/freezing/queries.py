@@ -136,10 +136,8 @@ def lacks_money(void: Round) -> bool:
     ready = [candidate.proposal.id for candidate in all_candidates if candidate.standing.ready]
     if not ready:
         return False
-    max_cost, current_opinions = (
-        compute_max_project_cost(db.session.get_one(Cycle, void.cycle_id)),
-        opinion_queries.in_force(ready),
-    )
+    max_cost = compute_max_project_cost(db.session.get_one(Cycle, void.cycle_id))
+    current_opinions = opinion_queries.in_force(ready)
     return not max_cost or all(
         cost_of(version, current_opinions.get(proposal_id)) > max_cost
         for proposal_id, version in versions(ready).items()
@@ -209,7 +207,8 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
         .correlate(Proposal)
         .scalar_subquery()
     )
-    objected_subject, objected_notice = get_alias(NoticeSubject, "against"), get_alias(Notice, "of")
+    objected_subject = get_alias(NoticeSubject, "against")
+    objected_notice = get_alias(Notice, "of")
     holding_objections = (
         select(func.count())
         .select_from(Objection)

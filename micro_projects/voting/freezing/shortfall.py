@@ -29,7 +29,8 @@ DEFERRED = N_(
 def funds_nothing(cycle: Cycle, candidates: Sequence[Candidate]) -> bool:
     """Return whether the money available now covers none of the ready proposals, so that a vote would be pointless."""
     ready = [candidate.proposal.id for candidate in candidates if candidate.standing.ready]
-    max_cost, current_opinions = compute_max_project_cost(cycle), opinion_queries.in_force(ready)
+    max_cost = compute_max_project_cost(cycle)
+    current_opinions = opinion_queries.in_force(ready)
     return all(
         queries.cost_of(version, current_opinions.get(proposal_id)) > max_cost
         for proposal_id, version in queries.versions(ready).items()

@@ -81,7 +81,8 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     require(voter_status.channel != "paper", paper_rules.PAPER_IS_IN)
     _require_outstanding(stub)
     casting.hand_in(round_, voter, now)
-    stub.ended, stub.press = "used", press
+    stub.ended = "used"
+    stub.press = press
     db.session.flush()
     audit_trail.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
     notifications.handed_in(households.people_of(round_.id, [voter]), round_, now)

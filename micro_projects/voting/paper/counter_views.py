@@ -33,7 +33,8 @@ def paper_counter(code: str) -> Any:
 @allow("paper.hand_in")
 def paper_find(code: str) -> Any:
     """Search the roll for the voter. Uses POST so that the search text appears in no URL or log."""
-    round_, form = round_for(code, "paper.hand_in"), FindForm()
+    round_ = round_for(code, "paper.hand_in")
+    form = FindForm()
     if not form.validate():
         return _render_counter(round_, form, None, "", None, None), 422
     voters = sheet_queries.find_voters(round_, form.who.data)
@@ -45,7 +46,9 @@ def paper_find(code: str) -> Any:
 @allow("paper.hand_in")
 def paper_hand_in(code: str) -> Any:
     """Register the voter's stub, marking the roll and deleting any electronic ballot in one transaction."""
-    round_, form, search_form = round_for(code, "paper.hand_in"), HandInForm(), FindForm()
+    round_ = round_for(code, "paper.hand_in")
+    form = HandInForm()
+    search_form = FindForm()
     voter_code = request.form.get("voter", "")
 
     def register_ballot(at: datetime) -> bool:

@@ -84,7 +84,8 @@ def readings() -> Iterator[Finding]:
             PAPER,
             f"round {_get_round_code(round_id)}: ballot {serial} was ruled on by a person who entered it",
         )
-    first, second = aliased(PaperEntry), aliased(PaperEntry)
+    first = aliased(PaperEntry)
+    second = aliased(PaperEntry)
     same_worker = and_(
         second.round_id == first.round_id,
         second.serial == first.serial,

@@ -45,7 +45,8 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
         (token for index, token in enumerate(tokens) if choices[index][0] in dict(choices[:index])), ""
     )
     require(not duplicate, rules.TWICE, number=duplicate)
-    codes, points = tuple(code for code, _ in choices), tuple(amount for _, amount in choices)
+    codes = tuple(code for code, _ in choices)
+    points = tuple(amount for _, amount in choices)
     try:
         ballot = ballot_rules.require_ballot(terms, Ballot(codes, points if terms.form == "points" else ()))
     except Refused as error:

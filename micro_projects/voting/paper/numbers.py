@@ -92,7 +92,8 @@ def read_serial(typed: str) -> str:
 
 def draw_serials(count: int, taken: Collection[str]) -> list[str]:
     """Return `count` distinct serials not in `taken`, drawn uniformly from nine million."""
-    used, serials = set(taken), list[str]()
+    used = set(taken)
+    serials = list[str]()
     while len(serials) < count:
         digits = str(1_000_000 + secrets.randbelow(9_000_000))
         candidate = digits + check_digit(digits)

@@ -139,7 +139,8 @@ def settled(round_id: int) -> list[Reading]:
 
 def _select_final_readings(round_id: int) -> Select[str, str, str]:
     """Build the query for each twice-entered ballot's final reading: the agreed one, or else the ruling."""
-    content, reason = func.min(PaperEntry.content), func.min(PaperEntry.reason)
+    content = func.min(PaperEntry.content)
+    reason = func.min(PaperEntry.reason)
     agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))
 
     def select_ruling(column: InstrumentedAttribute[str]) -> ColumnElement[str]:

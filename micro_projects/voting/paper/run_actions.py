@@ -59,7 +59,8 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
     require_printable(round_, run)
     assert len(serials) == run.sheets
     require(not sheet_queries.is_any_taken(round_.id, serials), rules.DRAW_AGAIN)
-    run.printed_at, run.salt = now, os.urandom(32)
+    run.printed_at = now
+    run.salt = os.urandom(32)
     db.session.flush()
     rows = [(round_.id, serial, run.id, False) for serial in sorted(serials)]
     bulk.insert_rows(PaperSerial, "round_id serial run_id cancelled", rows)
@@ -86,7 +87,9 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
     rows = [(round_.id, number, run.id, "", "") for number in range(run.first, run.last + 1)]
     bulk.insert_rows(PaperStub, "round_id number run_id ended press", rows)
     all_serials = sheet_queries.serials(round_.id)
-    run.counted_at, run.counted_by, run.serials_hash = now, by.id, serials_hash(run.salt or b"", all_serials)
+    run.counted_at = now
+    run.counted_by = by.id
+    run.serials_hash = serials_hash(run.salt or b"", all_serials)
     db.session.flush()
     audit_trail.write_audit_entry(by, "paper.count", round_.ref, now, run=run.number, sheets=run.sheets)
     disclose_step(

@@ -92,7 +92,8 @@ def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
 def by_holder(round_id: int) -> list[HolderAccount]:
     """Return each accountable worker's sheet totals and outstanding stubs, in three queries."""
     rows = db.session.execute(*_select_by_holder(round_id)).all()
-    outstanding, purposes = still_out(round_id), _load_purposes_by_holder(round_id)
+    outstanding = still_out(round_id)
+    purposes = _load_purposes_by_holder(round_id)
     return [
         HolderAccount(
             row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), outstanding.get(row[0], ())
@@ -165,7 +166,8 @@ def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
     results.
     """
     enrolment.require_whole(round_)
-    grid, person = get_alias(Place, "grid"), get_alias(Person, "person")
+    grid = get_alias(Place, "grid")
+    person = get_alias(Person, "person")
     voter_entry_id = row_of(round_.id, RollEntry.id)
     query = (
         select(

@@ -62,7 +62,8 @@ def _count_workers(round_: Round) -> int:
 @allow("paper.print")
 def paper_order(code: str) -> Any:
     """Order ballot sheets and redirect to the first new print run."""
-    round_, form = round_for(code, "paper.print"), OrderForm()
+    round_ = round_for(code, "paper.print")
+    form = OrderForm()
     return handle_form(
         form,
         lambda at: run_actions.order(get_actor(), round_, form.sheets.data or 0, at),
@@ -156,7 +157,8 @@ def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refus
 @allow("paper.hand_out")
 def paper_out(code: str) -> Any:
     """Hand out a stack of ballot sheets to a worker."""
-    round_, form = round_for(code, "paper.hand_out"), StackForm()
+    round_ = round_for(code, "paper.hand_out")
+    form = StackForm()
     form.to.choices = list(sheet_queries.workers(round_, now()).items())
 
     def read_stack() -> tuple[int, int, str, int]:
@@ -177,7 +179,8 @@ def paper_out(code: str) -> Any:
 @allow("paper.account")
 def paper_back(code: str) -> Any:
     """Record a stack of ballot sheets as returned unused."""
-    round_, form = round_for(code, "paper.account"), ReturnSheetsForm()
+    round_ = round_for(code, "paper.account")
+    form = ReturnSheetsForm()
 
     def record_return(at: datetime) -> None:
         """Take back the submitted range of unused ballot papers."""
@@ -199,7 +202,8 @@ def paper_back(code: str) -> Any:
 @allow("paper.account")
 def paper_spoiled(code: str) -> Any:
     """Record a ballot sheet as spoiled."""
-    round_, form = round_for(code, "paper.account"), SpoiledForm()
+    round_ = round_for(code, "paper.account")
+    form = SpoiledForm()
 
     def record_spoiled(at: datetime) -> None:
         """Record the submitted ballot paper as spoiled."""

@@ -75,7 +75,8 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         _leave_to_council(by, round_, TOO_FEW if round_.min_turnout else NOBODY, voted, now)
         return
     require(paper_queries.ready(round_), rules.BALLOTS_DIFFER)
-    lines, differences = reconciliation_queries.lines(round_), reconciliation_queries.in_force(round_.id)
+    lines = reconciliation_queries.lines(round_)
+    differences = reconciliation_queries.in_force(round_.id)
     require(
         reconciliation_queries.matches_recorded(differences, lines)
         and reconciliation_queries.explained(differences),
@@ -119,7 +120,8 @@ def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: dat
 def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     """Record and publish the round's current count differences, and tell staff the deadline for explaining them."""
     permit(by, "round.run", round_.place_id, round_.path)
-    lines, differences = reconciliation_queries.lines(round_), reconciliation_queries.in_force(round_.id)
+    lines = reconciliation_queries.lines(round_)
+    differences = reconciliation_queries.in_force(round_.id)
     require(
         round_.state == "entering" and not reconciliation_queries.matches_recorded(differences, lines),
         rules.BALLOTS_DIFFER,
@@ -186,7 +188,8 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
     require(all(words.get(row.pile, "").strip() for row in differences), reconciliation_rules.SAY_WHAT)
     for row in differences:
         row.explanation = words[row.pile].strip()
-        row.explained_by, row.explained_at = by.id, now
+        row.explained_by = by.id
+        row.explained_at = now
     lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
     facts = _count_discrepancies(lines)
     audit_trail.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
@@ -289,7 +292,8 @@ def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
     """Withdraw the system's motion to void a round for a lost key, because the key is no longer missing."""
     permit(by, "round.run", round_.place_id, round_.path)
     request = void_queries.request_or_refuse(round_.id)
-    request.carried, request.decided_at = False, now
+    request.carried = False
+    request.decided_at = now
     audit_trail.write_audit_entry(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
     reconciliation_notifications.void_withdrawn(round_, now)
 

@@ -23,11 +23,13 @@ def reconciled() -> Iterator[Finding]:
     """Yield a finding for each decrypted round whose numbers of voters, ballots and reconciled totals disagree
     without an explanation, or that was adopted with a discrepancy that could change a winner.
     """
-    accounts, channels = _load_pile_counts(), _count_marks_by_channel()
+    accounts = _load_pile_counts()
+    channels = _count_marks_by_channel()
     query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(Round.opened_at.is_not(None), Round.imported.is_(False)).order_by(Round.id)
     for round_, code in db.session.execute(query).all():
-        marks, lines = channels[round_.id], accounts.get(round_.id, [])
+        marks = channels[round_.id]
+        lines = accounts.get(round_.id, [])
         on_paper = marks["paper"]
         by_pile = {"sealed": marks.total() - on_paper, "paper": on_paper}
         opened_count = (round_.ballots or 0) + round_.invalid

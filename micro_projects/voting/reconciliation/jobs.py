@@ -23,7 +23,8 @@ from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING
 
-ENTERING_REMIND, ENTERING_LATE = "round.entering_remind", "round.entering_late"
+ENTERING_REMIND = "round.entering_remind"
+ENTERING_LATE = "round.entering_late"
 EXPLAINING_REMIND = "round.explaining_remind"
 
 
@@ -108,7 +109,8 @@ def explaining_remind(now: datetime) -> Iterator[Due]:
     unexplained = list(_iter_explanation_deadlines())
     if not unexplained:
         return
-    finished_keys, working_days = done_keys(EXPLAINING_REMIND), place_queries.calendar()
+    finished_keys = done_keys(EXPLAINING_REMIND)
+    working_days = place_queries.calendar()
     for round_id, deadline in unexplained:
         at = reconciliation_queries.reminded_at(deadline, working_days)
         if at <= now < deadline and str(round_id) not in finished_keys:

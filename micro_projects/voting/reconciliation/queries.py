@@ -52,7 +52,8 @@ def lines(round_: Round) -> list[PileCount]:
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
     piles = [PileCount("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
     if "paper" in round_.channels.split():
-        entered, sheets = paper_queries.entered(round_.id), paper_queries.account(round_.id)
+        entered = paper_queries.entered(round_.id)
+        sheets = paper_queries.account(round_.id)
         accounted_for = sheets.used + sheets.spoiled + sheets.returned
         piles.append(PileCount("paper", on_paper, entered.valid + entered.invalid))
         piles.append(PileCount("sheets", sheets.handed_out, accounted_for))

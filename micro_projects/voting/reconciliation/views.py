@@ -65,7 +65,8 @@ def _encode_version(differences: Sequence[RoundDifference]) -> str:
 @allow("round.explain")
 def explain(code: str) -> Any:
     """Submit the written explanation of every difference."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     form = ExplainForm.asking([row.pile for row in reconciliation_pages.page(round_).known])
 
     def save_explanation(at: datetime) -> None:

@@ -128,7 +128,8 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     row = queries.on_ballot_of(proposal_id)
     require(row is not None, rules.NO_ROUND)
     assert row is not None
-    line, round_ = row[0].project, row[1]
+    line = row[0].project
+    round_ = row[1]
     require(MACHINE.can(round_.state, "resolve") and round_.resolve_by == "council", rules.NOT_COUNTED)
     lines = queries.result(round_.id)
     _, spent = _total_funded_projects(round_)
@@ -178,7 +179,8 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
     permit(by, "round.consent_void", round_.place_id, round_.path)
     require(request.carried is None, rules.NO_VOID_REQUEST)
     require(request.consented_at is None, rules.CONSENTED)
-    request.consented_by, request.consented_at = by.id, now
+    request.consented_by = by.id
+    request.consented_at = now
     audit_trail.write_audit_entry(by, "round.consent_void", round_.ref, now, ground=request.ground)
 
 
@@ -193,7 +195,8 @@ def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None
     assert request is not None
     is_second_void = void_queries.voided_before(round_.cycle_id) > 0
     require(not (carried and is_second_void) or request.consented_at is not None, rules.NEEDS_CONSENT)
-    request.carried, request.decided_at = carried, now
+    request.carried = carried
+    request.decided_at = now
     db.session.flush()
     if carried:
         void(by, round_, request.ground, now)

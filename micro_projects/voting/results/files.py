@@ -150,11 +150,13 @@ def explain_council_outcomes(
 
     A project that could not be funded anyway gets that reason, whatever the vote.
     """
-    reasons, remaining = {}, round_.budget.fen
+    reasons = {}
+    remaining = round_.budget.fen
     winner_by_group: dict[str, str] = {}
     by_office = decided_by_office([line.project.proposal_id for line in lines if line.project.proposal_id])
     for line in lines:
-        project, group = line.project, line.project.exclusive_group
+        project = line.project
+        group = line.project.exclusive_group
         if line.allocation and line.allocation.funded:
             reasons[project.code] = said.say(GRANTED if project.proposal_id in by_office else CARRIED)
             remaining -= project.cost.fen

@@ -147,21 +147,25 @@ def build_result_page(round_: Round) -> ResultPage:
 
 def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Formatter) -> list[Row]:
     """Build the result table's rows: each project's rank, score, cumulative spending and explanation."""
-    money_type, rows, spent = amounts(round_.currency), [], 0
+    money_type = amounts(round_.currency)
+    rows = []
+    spent = 0
     explanations = {line.project.code: _read_explanation(line) for line in lines}
     winners = index_by_purchase(explanation for explanation in explanations.values() if explanation)
     council_reasons = (
         {} if all(explanations.values()) else files.explain_council_outcomes(round_, lines, formatter)
     )
     for rank, line in enumerate(lines, start=1):
-        explanation, cost = explanations[line.project.code], line.project.cost.fen
+        explanation = explanations[line.project.code]
+        cost = line.project.cost.fen
         funded = bool(line.allocation and line.allocation.funded)
         texts = (
             sentences(explanation, formatter, winners)
             if explanation
             else [council_reasons[line.project.code]]
         )
-        spent_before, spent = spent, spent + (cost if funded else 0)
+        spent_before = spent
+        spent = spent + (cost if funded else 0)
         rows.append(
             Row(
                 rank=rank,
@@ -321,7 +325,8 @@ def _list_supporter_spending(
     round_: Round, page: ResultPage, row: Row
 ) -> tuple[list[dict[str, Any]], Money | None]:
     """Return how a project's supporters spent their Equal Shares budget, and its total; ([], None) if unknown."""
-    shares, money_type = row.shares, amounts(round_.currency)
+    shares = row.shares
+    money_type = amounts(round_.currency)
     if shares is None or shares.left is None:
         return [], None
     titles = {other.code: other.title for other in page.rows}

@@ -50,7 +50,8 @@ def find(code: str) -> Any:
 @allow("round.read")
 def look_up(code: str) -> Any:
     """Look up a cast-vote record by receipt on the server, for browsers without JavaScript."""
-    round_, form = queries.round_or_404(code), FindForm()
+    round_ = queries.round_or_404(code)
+    form = FindForm()
     if not form.validate():
         return _render_lookup_page(round_, form, None, 422)
     files.require_records(round_)

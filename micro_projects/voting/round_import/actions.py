@@ -71,7 +71,8 @@ def prepare_import(counted: FileCount, report: ProgressCallback = lambda done, o
 
     `report` receives (done, total).
     """
-    rows, rule = _sort_projects(counted), counted.count.rule
+    rows = _sort_projects(counted)
+    rule = counted.count.rule
     for row in rows:
         require(
             is_normalized("NFC", row.project.id), rules.NOT_OUR_TERMS, what=f"project_id {row.project.id}"
@@ -230,7 +231,8 @@ def _get_tie_rule(file_count: FileCount) -> TieRule:
 
 def _sort_projects(file_count: FileCount) -> list[PublishedProject]:
     """Return the file's projects in file order or, if ties were drawn at random, by cost and then draw order."""
-    ties, published = file_count.count.standing.ties, list(file_count.file.published)
+    ties = file_count.count.standing.ties
+    published = list(file_count.file.published)
     if ties.rule == "lot":
         published.sort(key=lambda row: ties.key(row.project, row.project.cost, 0, 0))
     return published

@@ -164,7 +164,8 @@ def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
     decrypted. `ahead` is reused if still current.
     """
     current_roots = refresh_roots(round_, ahead)
-    round_.mark_root, round_.sealed_root = current_roots.marks, current_roots.ballots
+    round_.mark_root = current_roots.marks
+    round_.sealed_root = current_roots.ballots
     db.session.flush()
 
 

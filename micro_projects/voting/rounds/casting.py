@@ -83,7 +83,8 @@ def seal(
     content = record_content.Content(normalized, receipt.hash if receipt else "")
     assert round_.public_key is not None
     payload = record_content.payload(round_.frozen_hash, content)
-    sealed, salt = sealing.seal(round_.public_key, payload, round_.ballot_size), os.urandom(32)
+    sealed = sealing.seal(round_.public_key, payload, round_.ballot_size)
+    salt = os.urandom(32)
     if receipt:
         receipt = replace(receipt, seal=_hash_salt(salt))
     return Sealed(round_.id, entry_id, channel, sealed, salt, receipt)

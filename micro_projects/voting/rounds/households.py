@@ -60,7 +60,8 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     """Return the ids of everyone who may cast these voters' ballots, including household members, for
     notifications.
     """
-    entries, voter_id = list(entry_ids), row_of(round_id, RollEntry.id)
+    entries = list(entry_ids)
+    voter_id = row_of(round_id, RollEntry.id)
     people: dict[int, int] = {}
     for start in range(0, len(entries), _BATCH_SIZE):
         batch = entries[start : start + _BATCH_SIZE]

@@ -142,7 +142,9 @@ def _record_answer(
     """Record a sampled voter's answer; raises `Refused` if they have answered or the sample has been reported."""
     require(sample.reported_at is None, rules.REPORTED)
     require(sampled_voter.answer in (None, "unreached"), rules.ANSWERED)
-    sampled_voter.answer, sampled_voter.answered_at, sampled_voter.by_id = reply, now, by.id
+    sampled_voter.answer = reply
+    sampled_voter.answered_at = now
+    sampled_voter.by_id = by.id
     # The audit trail records that someone answered, not the answer.
     audit_trail.write_audit_entry(
         by, "sample.answer", round_.ref, now, sample=sample.number, rank=sampled_voter.rank

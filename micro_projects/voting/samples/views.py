@@ -80,7 +80,9 @@ def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = N
 @allow("sample.draw")
 def draw(code: str) -> Any:
     """Start an audit sample. Its population is published now, and its order once the public number is known."""
-    round_, form, by = queries.round_or_404(code), SampleForm(), get_actor()
+    round_ = queries.round_or_404(code)
+    form = SampleForm()
+    by = get_actor()
     marks = actions.marks(round_)
     return handle_form(
         form,
@@ -121,7 +123,8 @@ def _render_sampled_voters(round_: Round, number: int, refused: Refused | None =
 @allow("sample.draw")
 def record(code: str, number: int, rank: int, answer: str) -> Any:
     """Record the answer that a sampled voter gave to the auditor."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     return handle_form(
         None,
         lambda at: actions.record(by, round_, number, rank, answer, at),
@@ -134,7 +137,8 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
 @allow("sample.draw")
 def report(code: str, number: int) -> Any:
     """Publish an audit sample's totals."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     return handle_form(
         None,
         lambda at: actions.report(by, round_, number, at),
@@ -177,7 +181,9 @@ def _render_question(round_: Round, form: AnswerForm, refused: Refused | None = 
 @allow("sample.answer")
 def answer(code: str) -> Any:
     """Record the signed-in voter's answer to the audit question."""
-    round_, form, by = queries.round_or_404(code), AnswerForm(), get_actor()
+    round_ = queries.round_or_404(code)
+    form = AnswerForm()
+    by = get_actor()
     return handle_form(
         form,
         lambda at: actions.answer(by, round_, form.answer.data, at),

@@ -42,7 +42,9 @@ def simulation_page(place: str, year: Slug) -> Any:
 @allow("round.simulate")
 def simulate(place: str, year: Slug) -> Any:
     """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
-    cycle, form, by = cycle_queries.cycle(place, year), SimulationForm(), get_actor()
+    cycle = cycle_queries.cycle(place, year)
+    form = SimulationForm()
+    by = get_actor()
     runner.require_may_simulate(by, cycle.place_id, cycle.path)
     if not form.validate():
         return _render_simulation(place, cycle, form, None, None), 422
@@ -73,7 +75,8 @@ def _run_simulation(cycle: Cycle, form: SimulationForm) -> tuple[simulation_page
         if upload and upload.filename:
             data = upload.stream.read(runner.LARGEST + 1)
             require(len(data) <= runner.LARGEST, runner.TOO_BIG)
-            source, source_name = runner.of_file(data, cycle), "file"
+            source = runner.of_file(data, cycle)
+            source_name = "file"
         else:
             source_name = form.round.data or ""
             source = runner.of_round(cycle.place_id, source_name, cycle)

@@ -134,7 +134,8 @@ def delete_confirmed_share(round_: Round, seat: str) -> None:
 def destroy_server_key(by: Actor, round_: Round, now: datetime) -> None:
     """Destroy the server's copy of the round's key once all three shares are confirmed, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
-    split, shares = queries.split_of(round_.id), _list_shares_in_seat_order(round_)
+    split = queries.split_of(round_.id)
+    shares = _list_shares_in_seat_order(round_)
     require(
         split is not None
         and rules.are_all_confirmed([key_share for key_share in shares if key_share.confirmed_at]),
@@ -174,17 +175,16 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     assert matching_share is not None
     require(matching_share.returned_at is None, rules.RETURNED)
     files.keep_returned(round_.code, matching_share.seat, share)
-    matching_share.returned_at, matching_share.returned_by = now, by.id
+    matching_share.returned_at = now
+    matching_share.returned_by = by.id
     audit_trail.write_audit_entry(by, "round.return_share", round_.ref, now, seat=matching_share.seat)
 
 
 def restore(by: Actor, round_: Round, now: datetime) -> None:
     """Rebuild the private key from two returned shares, check it against the round's public key, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
-    split, returned = (
-        queries.split_of(round_.id),
-        [share for share in _list_shares_in_seat_order(round_) if share.returned_at],
-    )
+    split = queries.split_of(round_.id)
+    returned = [share for share in _list_shares_in_seat_order(round_) if share.returned_at]
     require(split is not None and rules.enough(returned), rules.NOT_TWO_YET)
     assert split is not None and round_.public_key is not None
     files.restore(round_.code, [share.seat for share in returned], round_.public_key)

@@ -15,7 +15,8 @@ from micro_projects.voting.trustees import mnemonics
 from micro_projects.voting.trustees.mnemonics import Share
 from micro_projects.voting.trustees.rules import SEATS
 
-WAITING, RETURNED = "waiting", "returned"
+WAITING = "waiting"
+RETURNED = "returned"
 GONE = Refusal(
     "key_files_gone",
     N_("服务器上的钥匙文件不见了，份额无法显示。"),

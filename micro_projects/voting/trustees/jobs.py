@@ -15,8 +15,10 @@ from micro_projects.voting.trustees import actions
 from micro_projects.voting.trustees import queries as trustee_queries
 from micro_projects.voting.trustees.models import KeySplit
 
-REMIND, LATE = "remind", "late"
-UNTAKEN, UNRETURNED = "round.keepers_wait", "round.shares_wait"
+REMIND = "remind"
+LATE = "late"
+UNTAKEN = "round.keepers_wait"
+UNRETURNED = "round.shares_wait"
 
 
 def list_keys_to_destroy(now: datetime) -> Iterator[Due]:
@@ -63,7 +65,8 @@ def unreturned(now: datetime) -> Iterator[Due]:
     rounds = trustee_queries.unreturned()
     if not rounds:
         return
-    finished_keys, working_days = done_keys(UNRETURNED), place_queries.calendar()
+    finished_keys = done_keys(UNRETURNED)
+    working_days = place_queries.calendar()
     for round_ in rounds:
         deadline = actions.return_by(round_, working_days)
         yield from _iter_due_steps(round_.id, {REMIND: round_.closes_at, LATE: deadline}, finished_keys, now)

@@ -19,7 +19,8 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 LENGTH = 33
 """The number of words in a share of a 256-bit key."""
-NEEDED, SHARES = 2, 3
+NEEDED = 2
+SHARES = 3
 _PREFIX_LENGTH = 4
 """The prefix length that identifies a word in the list."""
 _BY_PREFIX = {word[:_PREFIX_LENGTH]: index for index, word in enumerate(WORDLIST)}
@@ -113,7 +114,8 @@ def read_word(typed: str, at: int) -> int:
 
 def _compute_syndrome(share: Share) -> int:
     """Return the XOR of the share's computed and stored checksums; 0 if it is valid."""
-    data, stored = share[:-CHECKSUM_LENGTH_WORDS], share[-CHECKSUM_LENGTH_WORDS:]
+    data = share[:-CHECKSUM_LENGTH_WORDS]
+    stored = share[-CHECKSUM_LENGTH_WORDS:]
     computed: list[int] = rs1024.create_checksum(data, CUSTOMIZATION_STRING_EXTENDABLE)
     return _join_symbols(computed) ^ _join_symbols(stored)
 

@@ -65,7 +65,8 @@ def _load_seen_seats(scope: Scope) -> list[tuple[int | None, int | None, str]]:
 
 def _iter_handover_steps(scope: Scope, row: OpenRound, shares: Sequence[KeyShare]) -> Iterator[NextStep]:
     """Yield a step for each seat without a confirmed share. Nobody may see the shares of two seats."""
-    round_, admin = row.round, frozenset({"admin"})
+    round_ = row.round
+    admin = frozenset({"admin"})
     roles_page = Link("people.place_roles", {"place": get_place_code(scope, round_.place_id)})
     remedy = Remedy(
         N_("任命一位没有领过份额的%(seat)s"), roles_page, admin, scope.find_people(admin, round_.place_id)
@@ -107,7 +108,8 @@ def _iter_handover_steps(scope: Scope, row: OpenRound, shares: Sequence[KeyShare
 
 def _build_return_step(scope: Scope, row: OpenRound, shares: list[KeyShare]) -> NextStep:
     """Return the step for those who still have a share, in office or not, and for their successors."""
-    round_, moderator = row.round, frozenset({"moderator"})
+    round_ = row.round
+    moderator = frozenset({"moderator"})
     candidates = {share.person_id: Actor(share.person_id, "", ()) for share in shares} | scope.actors
     people = frozenset(
         person_id for person_id, actor in candidates.items() if can_return_share(round_, actor, shares)

@@ -64,7 +64,8 @@ def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> An
 @allow("round.take_share")
 def take(code: str, seat: str) -> Any:
     """Take the seat's key share and show its words."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     try:
         with begin_write() as at:
             share = actions.take(by, round_, seat, at)
@@ -80,7 +81,8 @@ def take(code: str, seat: str) -> Any:
 @allow("round.take_share")
 def sheet(code: str, seat: str) -> Any:
     """Take the seat's key share and return it as a printable PDF."""
-    round_, by = queries.round_or_404(code), get_actor()
+    round_ = queries.round_or_404(code)
+    by = get_actor()
     with begin_write() as at:
         share = actions.take(by, round_, seat, at)
     response = documents.send_pdf(lambda: printing.sheet(round_, seat, share, at), f"{code}-key")
@@ -92,7 +94,9 @@ def sheet(code: str, seat: str) -> Any:
 @allow("round.take_share")
 def confirm(code: str) -> Any:
     """Confirm with two typed words that a key share is written down, then delete it from the server."""
-    round_, form, by = queries.round_or_404(code), ConfirmForm(), get_actor()
+    round_ = queries.round_or_404(code)
+    form = ConfirmForm()
+    by = get_actor()
 
     def finish_confirmation(seat: str) -> str:
         """Delete the server's copy of the confirmed key share and return the URL of the trustees' page."""
@@ -112,7 +116,9 @@ def confirm(code: str) -> Any:
 @allow("round.return_share")
 def give_back(code: str) -> Any:
     """Return a key share after closing by typing its words."""
-    round_, form, by = queries.round_or_404(code), ReturnForm(), get_actor()
+    round_ = queries.round_or_404(code)
+    form = ReturnForm()
+    by = get_actor()
     return handle_form(
         form,
         lambda at: actions.give_back(by, round_, form.words.data, at),

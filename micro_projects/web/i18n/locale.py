@@ -154,7 +154,9 @@ class _StandaloneTranslations(NullTranslations):
         """Translate a message within a context."""
         return message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
 
-    ugettext, ungettext, upgettext = gettext, ngettext, pgettext
+    ugettext = gettext
+    ungettext = ngettext
+    upgettext = pgettext
 
 
 def name_programme(message: str, translated: str) -> str:
@@ -207,11 +209,14 @@ class _RenamedTranslations(NullTranslations):
         """Translate a message within a context."""
         return str(self.source.pgettext(context, message))
 
-    ugettext, ungettext, upgettext = gettext, ngettext, pgettext
+    ugettext = gettext
+    ungettext = ngettext
+    upgettext = pgettext
 
 
 _wrap_catalogue = cache(_RenamedTranslations)
-_AS_WRITTEN, _STANDALONE = NullTranslations(), _StandaloneTranslations()
+_AS_WRITTEN = NullTranslations()
+_STANDALONE = _StandaloneTranslations()
 _g: Callable[[], Any] = g._get_current_object  # bypasses the proxy, as this runs for every message
 
 

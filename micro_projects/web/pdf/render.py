@@ -90,7 +90,8 @@ def _embed_logo() -> str:
     """Return the operator's logo inside an SVG, as Typst's inputs are text; "" if there is none."""
     if not (logo := site_identity.get().logo):
         return ""
-    size, source = 'width="200" height="100"', f"data:image/jpeg;base64,{b64encode(logo).decode()}"
+    size = 'width="200" height="100"'
+    source = f"data:image/jpeg;base64,{b64encode(logo).decode()}"
     image = f'<image {size} preserveAspectRatio="xMinYMid" href="{source}"/>'
     return f'<svg xmlns="http://www.w3.org/2000/svg" {size}>{image}</svg>'
 

@@ -96,7 +96,8 @@ def _build_opening(by: Actor, place: Place, role: str, step: NextStep | None, no
     others = [person for person in people if person.id != by.id]
     holder_ids = {person.id for person in staff.actors.values() if role in person.roles_in(place.path)}
     if holder_ids & staff.available:
-        cause, leave = "recusal", None
+        cause = "recusal"
+        leave = None
     else:
         leave = next(iter(leave_queries.list_leaves(holder_ids, now)), None)
         cause = "leave" if leave else "vacancy"

@@ -31,7 +31,8 @@ from micro_projects.web.preview import publish
 def name_substitute(place: str) -> Any:
     """Name a substitute for the ``step`` of a ``record``, or for a ``role`` whose holders are all away."""
     purpose = Purpose(*(request.values.get(name, "") for name in ("record", "step", "role")))
-    area, form = place_queries.place(place), SubstituteForm(obj=purpose)
+    area = place_queries.place(place)
+    form = SubstituteForm(obj=purpose)
     permit(get_actor(), "substitution.appoint", area.id, area.path)
     return handle_form(
         form,
@@ -45,7 +46,8 @@ def name_substitute(place: str) -> Any:
 
 
 def _render_form(place: Place, purpose: Purpose, form: SubstituteForm, refused: Refused | None) -> str:
-    by, at = get_actor(), now()
+    by = get_actor()
+    at = now()
     opening = queries.find_opening(by, place, purpose, at)
     if opening and opening.candidates:
         today = at.astimezone(ZONE).date()

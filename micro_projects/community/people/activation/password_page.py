@@ -28,7 +28,8 @@ def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) 
     account = db.session.get(Account, person_id)
     has_password = account is not None and bool(account.password_hash)
     form = ChoosePassword() if has_password else ChooseAccount(login=account.login if account else "")
-    extra, status = [], 200
+    extra = []
+    status = 200
     if form.is_submitted():
         try:
             require(form.validate(), rules.FORM_INCOMPLETE)
@@ -41,7 +42,8 @@ def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) 
             two_step_views.start_session(opened)
             return redirect(next_page, 303)
         except Refused as refused:
-            extra, status = [] if form.errors else format_refusal_lines(refused), refused.refusal.status
+            extra = [] if form.errors else format_refusal_lines(refused)
+            status = refused.refusal.status
     page = render_template(
         "community/people/activation/password.html",
         form=form,

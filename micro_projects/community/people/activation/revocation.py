@@ -111,7 +111,8 @@ def _clear_staff_set_password(person_id: int, now: datetime) -> bool:
         )
         return False
     account = db.session.get_one(Account, person_id)
-    account.password_hash, account.epoch = "", account.epoch + 1
+    account.password_hash = ""
+    account.epoch = account.epoch + 1
     return True
 
 
@@ -144,10 +145,8 @@ def _notify_new_code_needed(person_id: int, to_owner: str, to_helpers: str, now:
         return
     admins = _list_covering_admins(person_id, now)
     if nearest := max((admin.path for admin in admins), key=len, default=""):
-        recipients, place = (
-            [admin.person_id for admin in admins if admin.path == nearest],
-            nearest.split("/")[-2],
-        )
+        recipients = [admin.person_id for admin in admins if admin.path == nearest]
+        place = nearest.split("/")[-2]
         people_hookspecs.notify_people.emit(
             recipients, build_message(to_helpers), f"/people/{place}/slips", now, at_once=True
         )

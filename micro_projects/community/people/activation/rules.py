@@ -10,8 +10,9 @@ from micro_projects.community.people.rules import typed_login
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal, require
 
-LENGTH, GROUP = 12, 4
-"""Three groups of four characters: 54.8 random bits and a check character."""
+# Three groups of four characters: 54.8 random bits and a check character.
+LENGTH = 12
+GROUP = 4
 LIFE = timedelta(days=30)
 SMS_LIFE = timedelta(days=2)
 """Lifetime of a code sent by SMS, which whoever holds the phone can use."""
@@ -23,11 +24,11 @@ CODES_GO_BY = frozenset({"sms", "mail", "wecom"})
 """Channels private enough for codes; they must come first in `ADDRESSES`."""
 TICKET_LIFE = timedelta(minutes=30)
 """Time allowed between entering the code and choosing the password."""
-TRIES, ALL_TRIES = 10, 2_000
-"""Wrong codes allowed per `community.people.rules.WINDOW`: from one IP address, and in total.
-
-A month of guessing at that rate against ten thousand valid codes succeeds once in half a million.
-"""
+# Wrong codes allowed per `community.people.rules.WINDOW`: from one IP address, and in total.
+#
+# A month of guessing at that rate against ten thousand valid codes succeeds once in half a million.
+TRIES = 10
+ALL_TRIES = 2_000
 AT_ONCE = 100
 """Codes sent per transaction, which holds the write lock for about 30 ms."""
 MOST = 200

@@ -31,7 +31,8 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
 
     The audit entry for issuing the codes accounts for decrypting the names.
     """
-    names, logins = queries.secrets(list(drawn), "name"), activation_queries.logins(list(drawn))
+    names = queries.secrets(list(drawn), "name")
+    logins = activation_queries.logins(list(drawn))
     addresses = activation_queries.whereabouts(list(drawn), now)
     with force_chinese():
         data = {**documents.frame(_("开通账号"), place.name, ""), **_build_instructions(now)}

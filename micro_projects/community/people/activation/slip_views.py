@@ -36,7 +36,8 @@ def print_slips(place: str) -> Any:
     """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
     stored.
     """
-    area, form = _get_permitted_place(place), PrintSlips()
+    area = _get_permitted_place(place)
+    form = PrintSlips()
     try:
         require(form.seen.data == str(activation_queries.newest(area.id)), activation_rules.SLIPS_AGAIN)
         if form.who.data == "office":
@@ -65,7 +66,8 @@ def send_codes(place: str) -> Any:
     """Send activation codes to all reachable residents or role holders without an account, in several short
     transactions.
     """
-    area, form = _get_permitted_place(place), PrintSlips()
+    area = _get_permitted_place(place)
+    form = PrintSlips()
     sent_count = 0
     try:
         require(form.seen.data == str(activation_queries.newest(area.id)), activation_rules.SLIPS_AGAIN)
@@ -87,7 +89,8 @@ def send_codes(place: str) -> Any:
 @allow("people.print_slips")
 def send_code(place: str, token: str) -> Any:
     """Send an activation code immediately to one person at the service counter, cancelling any earlier one."""
-    area, person = _get_permitted_place(place), queries.by_token(token)
+    area = _get_permitted_place(place)
+    person = queries.by_token(token)
     with begin_form_write() as at:
         message_actions.send(get_actor(), area, [person.id], at, waited_for=True)
     return redirect(url_for("people.sent_code", place=area.code, token=token), 303)
@@ -97,7 +100,8 @@ def send_code(place: str, token: str) -> Any:
 @allow("people.print_slips")
 def sent_code(place: str, token: str) -> Any:
     """Show the delivery status of a person's latest activation code, and offer a printed slip if it failed."""
-    area, person = _get_permitted_place(place), queries.by_token(token)
+    area = _get_permitted_place(place)
+    person = queries.by_token(token)
     actions.require_help(get_actor(), area, [person.id], now())
     return render_template(
         "community/people/activation/sent.html",

@@ -48,7 +48,8 @@ def activate() -> Any:
             if isinstance(slip, PersonRequest):
                 return render_template("community/people/requests/followed.html", application=slip)
         except Refused as refused:
-            form.code.errors, status = [format_refusal(refused)], refused.refusal.status
+            form.code.errors = [format_refusal(refused)]
+            status = refused.refusal.status
         else:
             session.clear()
             # the servers' clocks may differ

@@ -45,7 +45,8 @@ def appoint_holder(
     people_actions.require_grantable(by, place, person_id, role, from_on, until_on)
     office = {"person_id": person_id, "role": role, "place_id": place.id}
     for earlier in db.session.scalars(select(Appointment).filter_by(decided_at=None, **office)).all():
-        earlier.decided_by, earlier.decided_at = by.id, now
+        earlier.decided_by = by.id
+        earlier.decided_at = now
     people_actions.unmask_name(person_id)
     db.session.add(
         Appointment(**office, from_on=from_on, until_on=until_on, requested_by=by.id, requested_at=now)
@@ -75,7 +76,8 @@ def decide_appointments(by: Actor, ids: Collection[int], now: datetime, *, confi
 
 def _grant_role(by: Actor, pending: PendingAppointment, now: datetime) -> None:
     """Grant the role in its requester's name. The term never begins before it is confirmed."""
-    row, place = pending.appointment, pending.place
+    row = pending.appointment
+    place = pending.place
     requester = require_found(people_queries.actor(row.requested_by, now), rules.OUTDATED)
     from_on = max(row.from_on, now.astimezone(ZONE).date())
     require(may(requester, "people.give_role", place.id, place.path), rules.OUTDATED)
@@ -87,7 +89,9 @@ def _grant_role(by: Actor, pending: PendingAppointment, now: datetime) -> None:
 
 def _record_decision(by: Actor, pending: PendingAppointment, confirmed: bool, now: datetime) -> None:
     row = pending.appointment
-    row.confirmed, row.decided_by, row.decided_at = confirmed, by.id, now
+    row.confirmed = confirmed
+    row.decided_by = by.id
+    row.decided_at = now
     act = "people.confirm_role" if confirmed else "people.decline_role"
     audit_trail.write_audit_entry(by, act, None, now, person=row.person_id, role=row.role, place=row.place_id)
     message = build_message(

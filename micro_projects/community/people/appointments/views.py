@@ -22,7 +22,8 @@ from micro_projects.web.preview import publish
 @allow("people.confirm_role")
 def review_appointments() -> Any:
     """List the appointments around the user's offices, and confirm or decline the ticked ones."""
-    ids, confirm = request.form.getlist("appointment", int), request.form.get("choice") != "decline"
+    ids = request.form.getlist("appointment", int)
+    confirm = request.form.get("choice") != "decline"
     return handle_form(
         None,
         lambda at: actions.decide_appointments(get_actor(), ids, at, confirm=confirm),

@@ -74,7 +74,8 @@ def close_account_unchecked(by: Actor, place: Place, person_id: int, now: dateti
 def _clear_account_access(person_id: int, now: datetime) -> None:
     """Clear a person's password, contacts, two-step verification and codes, ending their sessions."""
     if (account := db.session.get(Account, person_id)) is not None:
-        account.password_hash, account.epoch = "", account.epoch + 1
+        account.password_hash = ""
+        account.epoch = account.epoch + 1
     _delete_personal_fields(person_id, rules.CONTACTS)
     forget_two_step(person_id)
     revocation.end_codes([person_id], now)
@@ -85,15 +86,19 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
     """Erase a person's data key, encrypted fields, demographics and login. Only the public name remains."""
     permit(by, "people.forget_person", 0, "")
     key = db.session.get_one(PersonKey, person_id)
-    key.wrapped, key.destroyed_at = None, now
+    key.wrapped = None
+    key.destroyed_at = now
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id))
     people_hookspecs.personal_data_erased.emit(person_id)
     entries = db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all()
     blind_index.forget([entry.id for entry in entries])
     for entry in entries:
-        entry.household, entry.age_band, entry.sex = "", None, None
+        entry.household = ""
+        entry.age_band = None
+        entry.sex = None
     if (account := db.session.get(Account, person_id)) is not None:
-        account.login, account.closed_at = secrets.token_hex(12), account.closed_at or now
+        account.login = secrets.token_hex(12)
+        account.closed_at = account.closed_at or now
     audit_trail.write_audit_entry(by, "people.forget_person", None, now, person=person_id)
 
 

@@ -32,7 +32,8 @@ def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
     """Select (person id, removal time) for those who left their last roll by `left`, had no role after `on` and
     have no active account.
     """
-    entry, other = aliased(RollEntry), aliased(RollEntry)
+    entry = aliased(RollEntry)
+    other = aliased(RollEntry)
     later = exists().where(
         other.person_id == entry.person_id,
         or_(other.removed_at.is_(None), other.removed_at > entry.removed_at),

@@ -36,7 +36,8 @@ from micro_projects.web.transactions import begin_write
 @allow("people.invite")
 def show_invitations(place: str) -> Any:
     """Issue invitation codes and show them for printing."""
-    community, form = place_queries.community(place), InviteForm()
+    community = place_queries.community(place)
+    form = InviteForm()
     return handle_form(
         form,
         lambda at: actions.issue_invitations(get_actor(), community, form.count.data, at),
@@ -50,7 +51,8 @@ def show_invitations(place: str) -> Any:
 @ask_first(N_("已经发出去、还没有用的邀请码都会作废，不能恢复。"))
 def revoke_invitations(place: str) -> Any:
     """Cancel the codes that have not been used."""
-    community, return_url = place_queries.community(place), url_for("people.show_invitations", place=place)
+    community = place_queries.community(place)
+    return_url = url_for("people.show_invitations", place=place)
     clear_secret(return_url, now())
     return handle_form(
         None,

@@ -78,7 +78,9 @@ def _require_colleague(by: Actor, permission: str, place: Place, person_id: int,
 
 def _close_term(by: Actor, term: ActingTerm, transition: str, now: datetime) -> None:
     """Apply the closing transition, and publish the term's end if it is earlier than announced."""
-    holding, place, today = term.holding, term.place, now.astimezone(ZONE).date()
+    holding = term.holding
+    place = term.place
+    today = now.astimezone(ZONE).date()
     audit_trail.apply_transition(term.substitution, rules.MACHINE, transition, by=by, at=now, place=place.id)
     if (holding.until_on or date.max) > today:
         holding.until_on = today

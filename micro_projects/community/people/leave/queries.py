@@ -84,7 +84,8 @@ def load_colleagues(place: Place, now: datetime, neighbouring_role: str = "") ->
 
     Holders of `neighbouring_role` elsewhere in the parent area are included.
     """
-    today, paths = now.astimezone(ZONE).date(), people_queries.list_ancestor_paths(place.path)
+    today = now.astimezone(ZONE).date()
+    paths = people_queries.list_ancestor_paths(place.path)
     is_near = or_(
         Place.path.in_(paths),
         (Place.parent_id == place.id) & (Place.level == "grid"),

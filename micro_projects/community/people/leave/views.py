@@ -25,7 +25,8 @@ from micro_projects.web.formatting import ZONE
 @allow("people.record_leave")
 def show_leave(place: str) -> Any:
     """Show who is away and who stands in, and record leave."""
-    area, form = place_queries.place(place), LeaveForm()
+    area = place_queries.place(place)
+    form = LeaveForm()
     return handle_form(
         form,
         lambda at: actions.record_leave(
@@ -40,7 +41,8 @@ def show_leave(place: str) -> Any:
 @allow("people.end_leave")
 def end_leave(place: str) -> Any:
     """Record an office holder's return."""
-    area, token = place_queries.place(place), request.form.get("person", "")
+    area = place_queries.place(place)
+    token = request.form.get("person", "")
     return handle_form(
         None,
         lambda at: actions.end_leave(get_actor(), area, people_queries.by_token(token).id, at),
@@ -53,7 +55,8 @@ def end_leave(place: str) -> Any:
 @allow("substitution.end")
 def end_substitution(place: str, number: int) -> Any:
     """End a substitute's term early."""
-    area, by = place_queries.place(place), get_actor()
+    area = place_queries.place(place)
+    by = get_actor()
     keeps_access = by.holds_own(frozenset(rules.OFFICES), area.path)
     return handle_form(
         None,
@@ -64,7 +67,8 @@ def end_substitution(place: str, number: int) -> Any:
 
 
 def _render_page(place: Place, form: LeaveForm, refused: Refused | None) -> str:
-    by, at = get_actor(), now()
+    by = get_actor()
+    at = now()
     permit(by, "people.record_leave", place.id, place.path)
     staff = queries.load_colleagues(place, at)
     choices = display.build_choices(sorted(staff.actors.values(), key=lambda holder: holder.id != by.id))

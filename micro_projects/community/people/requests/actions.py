@@ -94,10 +94,8 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
-    details, person_id = (
-        _to_resident_details(request_queries.decrypt_form_data(request)),
-        request_queries.find_requester(request),
-    )
+    details = _to_resident_details(request_queries.decrypt_form_data(request))
+    person_id = request_queries.find_requester(request)
     ties = activation_queries.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
@@ -182,8 +180,10 @@ def _record_outcome(
     by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime
 ) -> None:
     """Record and audit a request's outcome, and delete its encrypted data."""
-    request.decided_at, request.decided_by = now, by.person_id
-    request.outcome, request.reason = outcome, reason
+    request.decided_at = now
+    request.decided_by = by.person_id
+    request.outcome = outcome
+    request.reason = reason
     request.wrapped = request.sealed = None
     audit_trail.write_audit_entry(
         by,

@@ -118,7 +118,8 @@ def confirm_request(place: str, token: str) -> Any:
 @allow("people.decide_request")
 def refuse_request(place: str, token: str) -> Any:
     """Reject a resident's request with a reason and return to the list."""
-    community, form = _get_permitted_community(place), RefuseRequest()
+    community = _get_permitted_community(place)
+    form = RefuseRequest()
     return handle_form(
         form,
         lambda at: actions.refuse(

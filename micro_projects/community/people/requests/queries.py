@@ -61,7 +61,8 @@ def find_recent_phone_change(person_id: int, now: datetime) -> datetime | None:
 
 def is_known(person_id: int, said: IdentityDetails) -> bool:
     """Return whether the given name and phone number match the person's stored ones."""
-    name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
+    name = queries.secret(person_id, "name") or ""
+    phone = queries.secret(person_id, "phone") or ""
     same_phone = bool(phone_forms(phone) & phone_forms(said.phone))
     return same_phone and bare(name) == bare(said.name)
 
@@ -161,7 +162,8 @@ class RequesterDetails(NamedTuple):
 
 def load_requester_details(person_id: int) -> RequesterDetails:
     """Return a person's decrypted name and phone, household, community and login; unknown values are ""."""
-    entry, account = queries.my_entry(person_id), db.session.get(Account, person_id)
+    entry = queries.my_entry(person_id)
+    account = db.session.get(Account, person_id)
     return RequesterDetails(
         queries.secret(person_id, "name") or "",
         queries.secret(person_id, "phone") or "",

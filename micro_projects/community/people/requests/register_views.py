@@ -47,13 +47,15 @@ def register() -> Any:
     without_id = [not community.needs_id_number for community in place_queries.communities()]
     if without_id and all(without_id) and not form.is_submitted():
         return redirect(url_for("people.join"))
-    extra, status = [], 422 if form.is_submitted() else 200
+    extra = []
+    status = 422 if form.is_submitted() else 200
     if form.validate_on_submit():
         identity = Newcomer(form.name.data, form.national_id.data, form.phone.data)
         try:
             count_attempt(identity.national_id, request.remote_addr or "")
         except Refused as refused:
-            extra, status = format_refusal_lines(refused), refused.refusal.status
+            extra = format_refusal_lines(refused)
+            status = refused.refusal.status
         else:
             session.clear()
             person_id = request_queries.confirmed_by_roll(identity, now())

@@ -13,8 +13,10 @@ KINDS = {
 }
 """Labels of the request kinds."""
 
-TRIES, PER_NUMBER, ALL_TRIES = 10, 5, 300
-"""Attempts allowed per `community.people.rules.WINDOW`: per IP address, per ID number, and in total."""
+# Attempts allowed per `community.people.rules.WINDOW`: per IP address, per ID number, and in total.
+TRIES = 10
+PER_NUMBER = 5
+ALL_TRIES = 300
 MOST_WAITING = 300
 """Maximum pending requests per community."""
 LAPSES = timedelta(days=60)

@@ -42,10 +42,8 @@ from micro_projects.web.transactions import begin_attempt, begin_create, begin_w
 def change_phone() -> Any:
     """Change the user's phone number after checking their ID number and, if SMS is configured, a verification code."""
     by_password = bool(get_actor().rolls) and not has_id_number(get_actor().id)
-    form, by_code = (
-        NewPhoneByPassword() if by_password else NewPhone(),
-        "sms" in activation_queries.open_channels(),
-    )
+    form = NewPhoneByPassword() if by_password else NewPhone()
+    by_code = "sms" in activation_queries.open_channels()
 
     def check_attempt() -> None:
         """Count the attempt, and check the password where it stands in for the ID number."""
@@ -58,7 +56,8 @@ def change_phone() -> Any:
         """Check the ID number, then change the phone number or, if SMS is configured, send a verification code to
         it; return the next page's URL.
         """
-        number, phone = form.data.get("national_id", ""), form.phone.data
+        number = form.data.get("national_id", "")
+        phone = form.phone.data
         submission, first_sent_at = record_submission(at)
         # the client controls duplicate detection, so always check
         request_actions.require_own_number(get_actor(), number)
@@ -89,7 +88,8 @@ def change_phone() -> Any:
 @allow("people.change_phone")
 def confirm_phone() -> Any:
     """Check the SMS verification code and store the new phone number."""
-    page_url, form = url_for("people.confirm_phone"), PhoneCode()
+    page_url = url_for("people.confirm_phone")
+    form = PhoneCode()
     phone_and_code = read_secret(page_url, now(), rules.PHONE_CODE_LIFE)
     if phone_and_code is None:
         return redirect(url_for("people.change_phone"), 303)

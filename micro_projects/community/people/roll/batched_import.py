@@ -39,8 +39,9 @@ LOT = 100
 """People written per transaction of a staged import."""
 ALONE = timedelta(minutes=3)
 """Inactivity after which an import's process is presumed dead."""
-WAITING, LEFT = "正在导入 ", "没有导入"  # zh only
-"""`removed_reason` of staged entries (followed by the import's code), and of abandoned ones."""
+# `removed_reason` of staged entries (followed by the import's code), and of abandoned ones.
+WAITING = "正在导入 "  # zh only
+LEFT = "没有导入"  # zh only
 
 T = TypeVar("T")
 
@@ -100,7 +101,9 @@ class BatchedImport:
 
         `key` is the id of an existing import record, or None to create one. `report` receives (done, total).
         """
-        self.by, self.place, self.key = by, place, key
+        self.by = by
+        self.place = place
+        self.key = key
         self.worker = secrets.token_hex(8)
         self.report = report or (lambda done, of: None)
 
@@ -127,7 +130,8 @@ class BatchedImport:
                 not roll_import.worker or roll_import.seen_at < now - ALONE
             )
             if is_claimable:
-                roll_import.worker, roll_import.seen_at = self.worker, now
+                roll_import.worker = self.worker
+                roll_import.seen_at = now
         return is_claimable
 
     def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
@@ -143,7 +147,8 @@ class BatchedImport:
         staged_ids = self._written(staging)
         missing = [resident for resident in incoming if resident.person_id not in staged_ids]
         self._leave_out({*staged_ids} - {resident.person_id for resident in incoming}, staging)
-        done, analyzed_count = len(incoming) - len(missing), LOT
+        done = len(incoming) - len(missing)
+        analyzed_count = LOT
         for batch in _split_into_batches(missing):
             encrypted = [import_encryption.newcomer(resident) for resident in batch]
             done += len(batch)
@@ -221,7 +226,8 @@ class BatchedImport:
             with begin_write() as now:
                 roll_import = db.session.get_one(RollImport, self.key)
                 if roll_import.worker == self.worker and roll_import.ended_at is None:
-                    roll_import.ended_at, roll_import.why = now, why
+                    roll_import.ended_at = now
+                    roll_import.why = why
 
 
 def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:

@@ -37,10 +37,8 @@ def decrypt_search_fields(person_ids: Sequence[int]) -> dict[int, dict[str, str]
 
     Display only their last digits.
     """
-    opener, by_person = (
-        cache(queries.vault().opener),
-        {person: dict.fromkeys(OPENED, "") for person in person_ids},
-    )
+    opener = cache(queries.vault().opener)
+    by_person = {person: dict.fromkeys(OPENED, "") for person in person_ids}
     for person, kind, sealed, wrapped in sealed_fields(person_ids, OPENED):
         by_person[person][kind] = opener(wrapped)(kind, sealed)
     return by_person

@@ -69,7 +69,8 @@ def clues(known: SearchableDetails) -> set[str]:
     """Return a resident's partial-search keys, from their name, initials, birth date, number fragments and
     household.
     """
-    name, phone = plain(known.name), plain(known.phone)
+    name = plain(known.name)
+    phone = plain(known.phone)
     keys = {f"name:{name}", f"name:{name[:2]}"} if name else set()
     keys |= {f"read:{letters}" for letters in initials(name)}
     if len(known.part) == PART:

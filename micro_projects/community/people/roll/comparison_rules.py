@@ -21,7 +21,10 @@ NUMBER_OF_ANOTHER = N_(
 )
 MISTYPED = 2
 """Characters of the birth date and last four digits that may differ in a miscopied ID number."""
-NAME, NUMBER, PHONE, MOVED = "name", "national_id", "phone", "moved"
+NAME = "name"
+NUMBER = "national_id"
+PHONE = "phone"
+MOVED = "moved"
 
 
 @dataclass(frozen=True, slots=True)

@@ -124,7 +124,8 @@ def _match_grids(
     short: dict[str, list[Place]] = {}
     for grid in grids:
         short.setdefault(shorten_grid(_fold_name(grid.name), place.name), []).append(grid)
-    ids, notes = {}, []
+    ids = {}
+    notes = []
     for spelling in filter(None, dict.fromkeys(spellings)):
         name = _fold_name(spelling)
         if name in exact:

@@ -87,7 +87,8 @@ def with_grids(
     all_doors = on_roll | {
         (folded(imported.household), imported.grid_id) for imported in lines if imported.bare
     }
-    grids, roll_doors = Counter(door for door, grid_id in all_doors if grid_id), {door for door, _ in on_roll}
+    grids = Counter(door for door, grid_id in all_doors if grid_id)
+    roll_doors = {door for door, _ in on_roll}
     previous: tuple[str, int | None] = ("", None)
     for line in lines:
         door = line.household
@@ -191,11 +192,9 @@ def as_on_roll(
         imported.household for imported in lines if imported.door and is_in_household(imported, imported.door)
     }
     bare = {spelling for spelling in bare if folded(spelling) not in in_full}
-    spellings, result, respelt = (
-        Spellings((resident.household, resident.grid_id) for resident in roll),
-        [],
-        {},
-    )
+    spellings = Spellings((resident.household, resident.grid_id) for resident in roll)
+    result = []
+    respelt = {}
     for line in lines:  # learn the existing households' locations before matching others to them
         if line.household in roll_spellings:
             spellings.written(line.household, line.grid_id, line.home)

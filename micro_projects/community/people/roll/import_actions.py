@@ -40,7 +40,8 @@ MOVED_AWAY = N_("迁到别的社区")
 CORRECTED = N_(
     "社区导入了新的名册，您的姓名、证件号码或手机号有改动。请在“我的数据”里核对；不对的，请马上告诉社区。"
 )
-_PERSON, _ENTRY = cast(Table, Person.__table__), cast(Table, RollEntry.__table__)
+_PERSON = cast(Table, Person.__table__)
+_ENTRY = cast(Table, RollEntry.__table__)
 _BATCH_SIZE = 500
 """Ids per statement."""
 
@@ -61,7 +62,8 @@ def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
 
     The scheduler builds the search indexes later.
     """
-    place, comparison = ready.renewal.place, ready.renewal.comparison
+    place = ready.renewal.place
+    comparison = ready.renewal.comparison
     change_detection.require_same(ready.renewal.seen)
     gone = [resident.entry_id for resident in comparison.gone] if ready.leave else []
     leaving = [newcomer.leaves for newcomer in ready.newcomers if newcomer.leaves]
@@ -114,7 +116,8 @@ def insert_entries(
         secret.index for newcomer in new for secret in newcomer.secrets if secret.kind == "national_id"
     ]
     require(not import_comparison.find_by_number_hashes([index for index in numbers if index]), ROLL_MOVED)
-    persons, at = _insert_persons(by, new, now), bulk.encode_instant(now)
+    persons = _insert_persons(by, new, now)
+    at = bulk.encode_instant(now)
     _notify_of_correction(
         _replace_secrets(
             [(newcomer.person_id, newcomer) for newcomer in newcomers if newcomer.person_id is not None], now
@@ -144,7 +147,8 @@ def insert_entries(
 
 def _insert_persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> Iterator[int]:
     """Bulk-insert new people with their keys and encrypted fields, and return their ids in order."""
-    ids, at = bulk.reserve_ids(Person, len(newcomers)), bulk.encode_instant(now)
+    ids = bulk.reserve_ids(Person, len(newcomers))
+    at = bulk.encode_instant(now)
     numbered = list(zip(ids, newcomers, strict=True))
     bulk.insert_rows(
         Person,
@@ -237,7 +241,8 @@ def _build_update_parameters(correction: EncryptedCorrection, names: Sequence[st
 
     A blank household is stored as such.
     """
-    resident, line = correction.changed.was, correction.changed.now.line
+    resident = correction.changed.was
+    line = correction.changed.now.line
     values = {f"new_{name}": getattr(line, name) or getattr(resident, name) for name in names}
     return values | {"new_household": line.household}
 

@@ -116,7 +116,8 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
     Six queries, plus a few per 500 new or changed residents.
     """
     since = change_detection.get_last_audit_id()
-    vault, on_roll = queries.vault(), load_current_residents(place.id)
+    vault = queries.vault()
+    on_roll = load_current_residents(place.id)
     if any(line.bare for line in lines):
         grids = {grid.id: grid.name for grid in place_queries.grids(place.id)}
         lines = [*household_rules.with_grids(lines, on_roll, grids)]
@@ -196,7 +197,8 @@ def _protect_role_holders(
         for imported in comparison.new
         if imported.phone and imported.number and imported.number in persons
     }
-    protected_ids, replacements = in_office_beyond(by, place.path, [*changes, *arrivals], now()), {}
+    protected_ids = in_office_beyond(by, place.path, [*changes, *arrivals], now())
+    replacements = {}
     for person in protected_ids & changes.keys():
         change = changes[person]
         line = replace(change.now.line, phone="")
@@ -219,7 +221,8 @@ def _find_outdated_phones(comparison: Comparison, persons: Mapping[bytes, int]) 
         for imported in comparison.new
         if imported.number and imported.number in persons
     }
-    ids, outdated = list(lines), []
+    ids = list(lines)
+    outdated = []
     for start in range(0, len(ids), 500):
         query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
             PersonSecret.person_id.in_(ids[start : start + 500]), PersonSecret.kind.startswith(FORMER_PHONE)
@@ -243,7 +246,8 @@ def load_current_residents(place_id: int) -> list[CurrentResident]:
     ).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     residents = []
     for entry_id, person_id, household, grid_id, age_band, sex in db.session.execute(query):
-        details, hashes = decrypted.get(person_id, {}), hashed.get(person_id, {})
+        details = decrypted.get(person_id, {})
+        hashes = hashed.get(person_id, {})
         residents.append(
             CurrentResident(
                 entry_id,

@@ -90,7 +90,9 @@ def newcomer(one: IncomingResident, key: Key | None = None) -> Newcomer:
 
     An existing person's ID and phone numbers are rewritten only if `key` is given.
     """
-    line, person, leaves = one.line, one.person_id, one.leaves
+    line = one.line
+    person = one.person_id
+    leaves = one.leaves
     code = secrets.token_urlsafe(9)
     if person is not None:
         new_secrets = sealed(key.wrapped, national_id=line.national_id, phone=line.phone) if key else ()
@@ -114,7 +116,8 @@ def encrypt_corrections(
     for change in (*renewal.comparison.changed, *renewal.comparison.older) if some is None else some:
         if change.was.person_id not in renewal.keys:
             continue
-        line, key = change.now.line, renewal.keys[change.was.person_id]
+        line = change.now.line
+        key = renewal.keys[change.was.person_id]
         in_full = key.shown == change.was.name
         new_values = {
             "name": line.name if NAME in change.what else "",
@@ -136,7 +139,8 @@ def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str 
 
     An ID number is indexed in full but encrypted only in part.
     """
-    vault, encrypted = queries.vault(), []
+    vault = queries.vault()
+    encrypted = []
     seal = vault.sealer(wrapped)
     if name:
         encrypted.append(Secret("name", seal("name", name), None))

@@ -92,7 +92,8 @@ def _render_upload_page(
 @allow("people.import_roll")
 def import_roll_post(place: str) -> Any:
     """Validate an uploaded roll and show its errors or a preview of the changes, without changing the roll."""
-    community, form = get_managed_community(place), ImportRoll()
+    community = get_managed_community(place)
+    form = ImportRoll()
     if "token" not in request.form and not form.validate():
         return _render_upload_page(community, form, 422)
     data, token = pending_files.read_upload(form.file, purpose(community))
@@ -122,7 +123,8 @@ def import_roll_post(place: str) -> Any:
 
 def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
     """Render the preview of an import's changes, and return it with its status code."""
-    comparison, may_transfer = renewal.comparison, may_transfer_residents(get_actor(), renewal)
+    comparison = renewal.comparison
+    may_transfer = may_transfer_residents(get_actor(), renewal)
     roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
     page = render_template(
         "community/people/roll/roll_confirm.html",
@@ -154,7 +156,8 @@ def confirm_roll(place: str) -> Any:
 
     A large file is imported in the background, with a progress page.
     """
-    community, form = get_managed_community(place), ConfirmRoll()
+    community = get_managed_community(place)
+    form = ConfirmRoll()
     token = form.token.data or ""
     data = pending_files.load_pending_file(token, purpose(community)).encode("latin-1")
     if len(data) > SMALL:
@@ -185,7 +188,8 @@ def confirm_roll(place: str) -> Any:
 def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> Any:
     """Queue a large roll import for the background thread and redirect to its progress page."""
     choices = read_column_choices(WITH_HOME)
-    leave, preview_digest = bool(form.leave.data), form.shown.data or "-"
+    leave = bool(form.leave.data)
+    preview_digest = form.shown.data or "-"
     with begin_write() as at:
         permit(get_actor(), "people.import_roll", community.id, community.path)
         roll_import = batched_import.under_way(community.id)

@@ -84,12 +84,10 @@ def _run_import(roll_import: RollImport, place: Place, by: Actor | None, chain: 
     """
     if not roll_import.file or by is None:
         return chain.end(ROLL_BROKEN_OFF.code)
-    file, leave, preview_digest, in_force = (
-        roll_import.file,
-        roll_import.leave,
-        roll_import.shown,
-        roll_import.in_force,
-    )
+    file = roll_import.file
+    leave = roll_import.leave
+    preview_digest = roll_import.shown
+    in_force = roll_import.in_force
     try:
         data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
         lines = file_parser.read(place, data, now(), Choices.from_json(roll_import.told)).lines

@@ -73,7 +73,8 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
 
 def _find_changed_details(person_id: int, details: Details) -> Details:
     """Return the name and phone from `details`, blanking those that equal the stored ones."""
-    name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
+    name = queries.secret(person_id, "name") or ""
+    phone = queries.secret(person_id, "phone") or ""
     return Details(
         name="" if bare(name) == bare(details.name) else details.name,
         phone="" if phone_forms(phone) & phone_forms(details.phone) else details.phone,
@@ -145,7 +146,8 @@ def _correct_number(entry: RollEntry, number: str, reason: str, now: datetime) -
     owner_id = queries.person_with("national_id", number)
     require(owner_id in (None, entry.person_id), resident_rules.NUMBER_OF_ANOTHER)
     band, sex = resident_rules.derive_age_band_and_sex(number, now.astimezone(ZONE).date())
-    entry.age_band, entry.sex = band or entry.age_band, sex or entry.sex
+    entry.age_band = band or entry.age_band
+    entry.sex = sex or entry.sex
 
 
 def _update_public_name(person_id: int, name: str) -> None:

@@ -39,7 +39,8 @@ def find_on_roll(place: str) -> Any:
 
     It is a POST, so that the query stays out of URLs and logs.
     """
-    community, search_text = get_managed_community(place), text.clean_line(request.form.get("q", ""))[:80]
+    community = get_managed_community(place)
+    search_text = text.clean_line(request.form.get("q", ""))[:80]
     result = search.search(community.id, search_text)
     if result.only:
         code = result.only.entry.code
@@ -138,13 +139,15 @@ def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
 @allow("people.mend_resident")
 def mend_resident(place: str, code: str) -> Any:
     """Process the form for correcting a resident's details."""
-    community, form = get_managed_community(place), CorrectResidentForm()
+    community = get_managed_community(place)
+    form = CorrectResidentForm()
     entry = queries.get_roll_listing(code, community.id).entry
     _set_grid_choices(form, community)
 
     def apply_correction(at: datetime) -> None:
         """Apply the form's corrections to the resident's roll entry."""
-        details, reason = form.details(), form.why.data or ""
+        details = form.details()
+        reason = form.why.data or ""
         resident_actions.correct_resident(get_actor(), community, entry, details, at, why=reason)
 
     return handle_form(
@@ -161,7 +164,8 @@ def mend_resident(place: str, code: str) -> Any:
 @allow("people.remove_from_roll")
 def remove_from_roll(place: str, code: str) -> Any:
     """Process the form for removing a resident from the roll."""
-    community, form = get_managed_community(place), RemoveFromRoll()
+    community = get_managed_community(place)
+    form = RemoveFromRoll()
     entry = queries.get_roll_listing(code, community.id).entry
     return handle_form(
         form,
@@ -177,7 +181,8 @@ def remove_from_roll(place: str, code: str) -> Any:
 @allow("people.open_resident_account")
 def open_resident_account(place: str, code: str) -> Any:
     """Process the form for creating a resident's account at the service counter."""
-    community, form = get_managed_community(place), OpenResidentAccount()
+    community = get_managed_community(place)
+    form = OpenResidentAccount()
     entry = queries.get_roll_listing(code, community.id).entry
     return handle_form(
         form,
@@ -197,7 +202,8 @@ def open_resident_account(place: str, code: str) -> Any:
 @allow("people.reset_password")
 def reset_resident_password(place: str, code: str) -> Any:
     """Process the form for resetting a resident's password at the service counter."""
-    community, form = get_managed_community(place), ResetPassword()
+    community = get_managed_community(place)
+    form = ResetPassword()
     listing = queries.get_roll_listing(code, community.id)
 
     def set_password(at: datetime, hashed: str) -> None:

@@ -94,7 +94,9 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
 def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
     """Parse one roll row and return the line and its faults."""
     cells = row.cells
-    number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
+    number = cells["national_id"]
+    household = cells["household"]
+    grid = cells.get("grid", "")
     row_faults = (
         [Fault(row.line, _HOUSEHOLD, {}, "household", household)]
         if len(household) > LONGEST_HOUSEHOLD

@@ -96,7 +96,8 @@ def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
     secrets = blind_index.decrypt_search_fields([row[0].person_id for row in rows.values()])
     results = []
     for line in typed:
-        interpretations, hits = partial_searches.get(line, []), []
+        interpretations = partial_searches.get(line, [])
+        hits = []
         for entry_id in (entry_id for entry_id in rows if entry_id in ids[line]):
             details = blind_index.build_searchable_details(
                 rows[entry_id][0], secrets[rows[entry_id][0].person_id]
@@ -186,7 +187,8 @@ def _matches_word(
 
 def _find_by_full_number(place_id: int, search_texts: Iterable[str]) -> dict[str, set[int]]:
     """Return the matching roll entry ids for each text that is a full ID or phone number."""
-    vault, lines = queries.vault(), {}
+    vault = queries.vault()
+    lines = {}
     for line in search_texts:
         for kind in ("national_id", "phone"):
             for spelling in {blind_index_rules.plain(line), line.strip()}:

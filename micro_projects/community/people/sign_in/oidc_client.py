@@ -36,7 +36,8 @@ def national_id() -> str:
 
     Authlib verifies the signature, nonce and audience.
     """
-    client, settings = _get_client(), current_app.extensions["settings"]
+    client = _get_client()
+    settings = current_app.extensions["settings"]
     claims = _call_provider(lambda: _fetch_claims(client, settings))
     try:
         number = str(
@@ -81,7 +82,8 @@ def _fetch_claims(client: Any, settings: Any) -> dict[str, Any]:
 
 def _get_client() -> Any:
     """Return the cached Authlib client. Raises `Refused` (404) if no provider is configured."""
-    settings, extensions = current_app.extensions["settings"], current_app.extensions
+    settings = current_app.extensions["settings"]
+    extensions = current_app.extensions
     require(settings.oidc_issuer, NOT_SET)
     if "city_identity" not in extensions:
         from authlib.integrations.flask_client import OAuth  # slow to import, and only needed with OIDC

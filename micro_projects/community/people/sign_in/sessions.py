@@ -62,10 +62,8 @@ def load(session_id: str) -> SignedIn | None:
         return None
     at = now()
     is_post = has_request_context() and request.method == "POST"
-    actor, verified_at = (
-        queries.signed_in(int(person_id), int(epoch), at, alone=is_post),
-        int(two_steps or 0) or None,
-    )
+    actor = queries.signed_in(int(person_id), int(epoch), at, alone=is_post)
+    verified_at = int(two_steps or 0) or None
     if actor is None or (
         verified_at and _needs_two_step(actor) and at.timestamp() - verified_at > WORKING_DAY.total_seconds()
     ):

@@ -85,7 +85,8 @@ def redeem_code(
     if access is None:
         newest.attempts += 1
         return sms_rules.NOT_ELIGIBLE
-    newest.mac, newest.attempts = None, sms_rules.MAX_ATTEMPTS
+    newest.mac = None
+    newest.attempts = sms_rules.MAX_ATTEMPTS
     audit_trail.write_audit_entry(by, "people.redeem_sms_code", None, now, on_behalf_of=access.person_id)
     return access
 

@@ -10,11 +10,13 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 LIFE = timedelta(minutes=10)
 MAX_ATTEMPTS = 3
-PAUSE, DAY = timedelta(minutes=1), timedelta(days=1)
+PAUSE = timedelta(minutes=1)
+DAY = timedelta(days=1)
 SEND_LIMITS = {PAUSE: 1, timedelta(hours=1): 5, DAY: 10}
 """Codes per phone number; the same as Aliyun's default limits."""
-PER_ADDRESS, IN_TOTAL = 30, 1_000
-"""Requests per `community.people.rules.WINDOW`: from one IP address, and from all."""
+# Requests per `community.people.rules.WINDOW`: from one IP address, and from all.
+PER_ADDRESS = 30
+IN_TOTAL = 1_000
 
 NOT_OFFERED = Refusal("no_sms_sign_in", N_("这里没有开通短信登录。"), N_("请用账号和密码登录。"), 404)
 TOO_MANY = Refusal(

@@ -59,7 +59,9 @@ def enter_sms_code() -> Any:
     pending = read_secret(_PENDING, now())
     if pending is None:
         return redirect(url_for("people.request_sms_code", next=request.args.get("next")), 303)
-    (phone, person_id), form, shared = pending, EnterCodeForm(), "identity" in request.form
+    (phone, person_id) = pending
+    form = EnterCodeForm()
+    shared = "identity" in request.form
     if form.validate_on_submit():
         get_security_notes().tried_accounts = list(list_people_by_phone(phone, person_id))
         code = "".join(filter(str.isdecimal, form.code.data))
@@ -83,5 +85,6 @@ def _grant_access(access: Account | Activation, next_page: str) -> Any:
     if isinstance(access, Account):
         return two_step_views.continue_sign_in(access, next_page)
     session.clear()
-    session[TICKET], session[NEXT] = [access.id, max(now(), access.issued_at).isoformat()], next_page
+    session[TICKET] = [access.id, max(now(), access.issued_at).isoformat()]
+    session[NEXT] = next_page
     return redirect(url_for("people.choose_password"), 303)

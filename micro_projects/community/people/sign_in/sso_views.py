@@ -31,7 +31,8 @@ def sign_in_by_city() -> Any:
 @allow("people.sign_in")
 def back_from_city() -> Any:
     """Handle the OIDC callback and sign the user in, asking for a two-step code if they have enabled it."""
-    national_id, next_page = oidc_client.national_id(), session.pop(NEXT, "")
+    national_id = oidc_client.national_id()
+    next_page = session.pop(NEXT, "")
     no_password = hash_password(secrets.token_urlsafe(32))
     with begin_write() as at:
         account = sso_actions.account_of(VOUCHED, national_id, no_password, at)

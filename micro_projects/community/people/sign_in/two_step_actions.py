@@ -16,8 +16,10 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 
-SECRET, LAST, SPARE = "two_step", "two_step_last", "two_step_spare"
-"""`PersonSecret` kinds: the TOTP secret, the last time step used, and the prefix of the numbered recovery codes."""
+# `PersonSecret` kinds: the TOTP secret, the last time step used, and the prefix of the numbered recovery codes.
+SECRET = "two_step"
+LAST = "two_step_last"
+SPARE = "two_step_spare"
 
 
 def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | None = None) -> list[str]:

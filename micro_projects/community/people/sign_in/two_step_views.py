@@ -111,7 +111,8 @@ def start_session(account: Account, two_steps: int | None = None) -> SignedIn:
     login_user(signed_in)
     staff_limits.note_activity(actor)
     notes = get_security_notes()
-    notes.account, notes.signed_in = account.person_id, True
+    notes.account = account.person_id
+    notes.signed_in = True
     if current_app.extensions["settings"].wechat_app:
         session[SIGNED_IN_AT] = int(at.timestamp())
     return signed_in

@@ -10,8 +10,9 @@ from sqlalchemy.util import LRUCache
 from werkzeug.routing import Rule
 from wtforms.widgets import html_params
 
-KEPT, LONGEST = 2048, 200
-"""The limits of the former URL cache."""
+# The limits of the former URL cache.
+KEPT = 2048
+LONGEST = 200
 
 Compiled = LRUCache
 LazyRule = Rule

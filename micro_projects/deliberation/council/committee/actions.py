@@ -60,7 +60,8 @@ def draft(
     """
     permit(by, "committee.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    member_ids, allowed = sorted(set(members)), sorted(set(purposes))
+    member_ids = sorted(set(members))
+    allowed = sorted(set(purposes))
     require(committee_queries.drafted(place.id) is None, committee_rules.DRAFT_WAITS)
     in_office = {member.person_id for member in queries.members(place.id, today)}
     is_valid_size = (

@@ -37,7 +37,8 @@ def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> lis
         ]
         purpose_amounts = council_hookspecs.get_motion_amounts(purpose, ids)
         amounts |= {(purpose, subject_id): amount for subject_id, amount in purpose_amounts.items()}
-    purposes, limit = committee.purposes, committee.row.amount_limit
+    purposes = committee.purposes
+    limit = committee.row.amount_limit
     return [rules.may_decide(purposes, limit, item[0], amounts.get(item)) for item in asked]
 
 

@@ -26,8 +26,9 @@ COMMITTEE_STATES = {
 }
 assert COMMITTEE.states == set(COMMITTEE_STATES)
 
-SET, REPORT = "committee.set", "committee.report"
-"""Purposes of the motions that establish a committee and that receive its report."""
+# Purposes of the motions that establish a committee and that receive its report.
+SET = "committee.set"
+REPORT = "committee.report"
 MAY = {
     "proposal.readmit": N_("经申诉恢复提案"),
     "proposal.ask_district": N_("提请区里复议"),
@@ -39,7 +40,8 @@ MAY = {
 
 Advancing and resolving proposals, adopting vote results and opening a cycle stay with the full council.
 """
-FEWEST, MOST = 5, 9
+FEWEST = 5
+MOST = 9
 
 NO_COMMITTEE = Refusal(
     "no_committee",

@@ -64,7 +64,8 @@ def committee(place: str) -> Any:
 @allow("committee.draft")
 def draft_committee(place: str) -> Any:
     """Show or submit the form for drafting a standing committee."""
-    community, form = place_queries.community(place), DraftCommittee()
+    community = place_queries.community(place)
+    form = DraftCommittee()
     require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)
     by_token = {member.token: member for member in queries.members(community.id, today())}
     form.members.choices = [

@@ -108,7 +108,8 @@ def _explain_proposals(proposal_ids: Sequence[int | None]) -> dict[int | None, s
 
 def list_left_off(place: Place, motions: Sequence[DueMotion], now: datetime) -> list[StepLine]:
     """Return the first step of each screened proposal that no agenda can take yet."""
-    scope, offered_ids = Scope({place.id: place.path}, now), {motion.due.subject.id for motion in motions}
+    scope = Scope({place.id: place.path}, now)
+    offered_ids = {motion.due.subject.id for motion in motions}
     rows = [row for row, _batch in list_in_batches(scope, *UNDER_WAY) if row.proposal.id not in offered_ids]
     if not rows:
         return []

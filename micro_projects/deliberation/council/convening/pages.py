@@ -161,7 +161,8 @@ def session_page(code: str, **forms: Any) -> str:
         "extra": None,
         **forms,
     }
-    at, before_open = now(), session.state in observer_actions.OPEN
+    at = now()
+    before_open = session.state in observer_actions.OPEN
     decides = may(actor, "motion.decide_in_office", place.id, place.path)
     steps = []
     if session.state in (*queries.LIVE, "minutes_drafted") or any(

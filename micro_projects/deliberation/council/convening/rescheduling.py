@@ -62,7 +62,9 @@ def move(
             require(earliest <= starts_at, upcoming_motions.BEFORE_NOTICE, starts=earliest)
         committee_limits.require_runs(session, starts_at.astimezone(ZONE).date())
         apology_actions.drop(session)
-    session.starts_at, session.venue, session.online = starts_at, venue, online
+    session.starts_at = starts_at
+    session.venue = venue
+    session.online = online
     db.session.flush()
     audit_trail.write_audit_entry(by, "session.move", session.ref, now)
     message_facts = {

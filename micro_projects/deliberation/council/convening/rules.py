@@ -30,7 +30,8 @@ def order_agenda(
     `order` (positions) and `left_out` (reasons) are keyed by ``purpose:code``; entries without a position come
     last. Raises `Refused` if an entry is left out without a reason or may not be left out.
     """
-    included, omitted = [], []
+    included = []
+    omitted = []
     for index, (purpose, code) in enumerate(waiting):
         key = key_of(purpose, code)
         if key in left_out:

@@ -35,8 +35,10 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 
-NUMBER, OUT, WHY = "number-", "out-", "why-"
-"""Prefixes of the form fields for one due motion, each followed by the motion's key."""
+# Prefixes of the form fields for one due motion, each followed by the motion's key.
+NUMBER = "number-"
+OUT = "out-"
+WHY = "why-"
 LONGEST_REASON = 200
 
 
@@ -74,7 +76,8 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
     for_committee = board is not None and bool(form.committee.data)
     due = actions.waiting(community.id, board if for_committee else None, now())
     petitions = [] if for_committee else petition_queries.unmet(community.id)
-    carried_topics, earliest = [], days_ahead(now(), ruleset.convene_days)
+    carried_topics = []
+    earliest = days_ahead(now(), ruleset.convene_days)
     if not for_committee and form.topics.data is None and request.method != "POST":
         excluded_topics = {WITHHELD, *(petition.topic for petition in petitions)}
         carried_topics = [

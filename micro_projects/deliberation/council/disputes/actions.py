@@ -61,7 +61,10 @@ def decide_disputes(by: Actor, session: CouncilSession, outcome: str, answer: st
         times = [published.correction.decided_at for published in list_published(session.code)]
         require(any(at and at >= disputes[0].at for at in times), rules.NOT_CORRECTED)
     for dispute in disputes:
-        dispute.outcome, dispute.answer, dispute.decided_by, dispute.decided_at = outcome, answer, by.id, now
+        dispute.outcome = outcome
+        dispute.answer = answer
+        dispute.decided_by = by.id
+        dispute.decided_at = now
     audit_trail.write_audit_entry(by, "session.decide_dispute", session.ref, now, outcome=outcome)
     message = build_message(DECIDED, session=session.code, outcome=build_message(rules.OUTCOMES[outcome]))
     facts = {"decided_by": mark_person_name(by.name), "dispute_outcome": outcome, "session": session.code}

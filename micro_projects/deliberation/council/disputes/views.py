@@ -35,7 +35,8 @@ def show_disputes(code: str) -> str:
 @allow("session.dispute_record")
 def dispute_record(code: str) -> Any:
     """Dispute the record as a member listed as present."""
-    session, form = session_queries.session(code), ReturnForm()
+    session = session_queries.session(code)
+    form = ReturnForm()
     return handle_form(
         form,
         lambda at: actions.dispute_record(get_actor(), session, form.reason.data, at),
@@ -49,7 +50,8 @@ def dispute_record(code: str) -> Any:
 @allow("session.decide_dispute")
 def decide_disputes(code: str) -> Any:
     """Decide the open disputes."""
-    session, form = session_queries.session(code), DisputeDecisionForm()
+    session = session_queries.session(code)
+    form = DisputeDecisionForm()
 
     def decide(at: datetime) -> None:
         """Decide only disputes that were shown."""
@@ -72,7 +74,9 @@ def _render_page(
     dispute_form: ReturnForm | None = None,
     decision_form: DisputeDecisionForm | None = None,
 ) -> str:
-    by, record, disputes = get_actor_or_none(), find_record(session.id), queries.list_disputes(session.id)
+    by = get_actor_or_none()
+    record = find_record(session.id)
+    disputes = queries.list_disputes(session.id)
     record_version(len(disputes))
     names = people_queries.names([dispute.person_id for dispute in disputes])
     is_listed = by is not None and queries.is_listed(record, by.id)

@@ -42,7 +42,8 @@ def state(code: str) -> Any:
     Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` query
     argument of ``wall`` or ``phone`` adds that view's rendered HTML.
     """
-    snapshot, view = state_cache.newest(code), request.args.get("view", "")
+    snapshot = state_cache.newest(code)
+    view = request.args.get("view", "")
     tag = snapshot.tag_shown
     response = Response(status=304)
     if not request.if_none_match.contains(tag):

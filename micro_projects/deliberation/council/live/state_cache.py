@@ -130,15 +130,15 @@ class LiveStateCache:
         """Load a council session's live state from the database, cache it and return it, evicting the oldest
         entries.
         """
-        mark, at = (
-            self._bells.mark(code),
-            time.monotonic(),
-        )  # read the marker first, so that a concurrent change triggers another reload
+        # read the marker first, so that a concurrent change triggers another reload
+        mark = self._bells.mark(code)
+        at = time.monotonic()
         version, text = read(code)
         cached = self._known.get(code)
         if cached is None or (cached.version, cached.text) != (version, text):
             cached = LiveSnapshot(version, text, mark, at)
-        cached.mark, cached.asked = mark, at
+        cached.mark = mark
+        cached.asked = at
         with self._lock:
             self._known[code] = cached
             self._known.move_to_end(code)

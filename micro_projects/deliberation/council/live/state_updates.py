@@ -102,7 +102,8 @@ def state(session: CouncilSession) -> dict[str, Any]:
 
 def _record_quorum_change(by: Actor, current: SessionState, now: datetime) -> None:
     """Record when an open session loses or regains its quorum. The scheduler adjourns it if the loss lasts."""
-    session, count = current.session, current.count()
+    session = current.session
+    count = current.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
         return
     session.quorum_lost_at = None if count.met else now
@@ -118,6 +119,8 @@ def _store_live_state(current: SessionState, floor: Floor, now: datetime) -> Non
     if row is None:
         db.session.add(SessionLive(session_id=session.id, version=1, state=state_json, at=now))
     else:
-        row.version, row.state, row.at = row.version + 1, state_json, now
+        row.version = row.version + 1
+        row.state = state_json
+        row.at = now
     db.session.flush()
     change_signal.signal_after_commit(session.code)

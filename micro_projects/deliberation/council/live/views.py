@@ -133,7 +133,8 @@ def read_selected_members() -> list[int]:
 def read_unselected_members() -> list[int]:
     """Return the person ids of the members that the submitted form lists but that were not selected."""
     displayed = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
-    by_token, selected = queries.find_people_by_tokens(list(displayed)), set(read_selected_members())
+    by_token = queries.find_people_by_tokens(list(displayed))
+    selected = set(read_selected_members())
     _require_same_members(displayed.items(), by_token)
     return [person for token in displayed if (person := by_token[token][0]) not in selected]
 
@@ -205,7 +206,8 @@ def leave(code: str) -> Any:
 @allow("session.recuse")
 def recuse(code: str) -> Any:
     """Recuse the current member, or the members the chair selected, from an agenda item."""
-    session, form = queries.session(code), Recuse()
+    session = queries.session(code)
+    form = Recuse()
     people, for_self = ticked_or_me(session)
     item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
 
@@ -279,7 +281,8 @@ def adjourn(code: str) -> Any:
 @allow("session.move")
 def move_session(code: str) -> Any:
     """Change a session's time or venue, keeping its agenda and papers."""
-    session, form = queries.session(code), MoveSession()
+    session = queries.session(code)
+    form = MoveSession()
     return handle_form(
         form,
         lambda at: rescheduling.move(
@@ -295,7 +298,8 @@ def move_session(code: str) -> Any:
 @allow("session.cancel")
 def cancel(code: str) -> Any:
     """Cancel a session before its start time."""
-    session, form = queries.session(code), Reason()
+    session = queries.session(code)
+    form = Reason()
     return handle_form(
         form,
         lambda at: convening_actions.cancel(get_actor(), session, form.reason.data, at),

@@ -231,10 +231,8 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     require(may_suggest(by, session), refusals.NOT_ATTENDEE)
-    drafts, suggestions = (
-        drafts_of(minutes),
-        [correction.row for correction in queries.suggestions(session.id)],
-    )
+    drafts = drafts_of(minutes)
+    suggestions = [correction.row for correction in queries.suggestions(session.id)]
     require(1 <= paragraph <= len(drafts), refusals.NO_PARAGRAPH)
     require(text, refusals.EMPTY_TEXT)
     current_text = minutes_rules.paragraph_text_at(
@@ -282,7 +280,9 @@ def decide_suggestion(
     require(suggestion.state == "open", refusals.ALREADY_DECIDED)
     require(accept or note, refusals.EMPTY_REASON)
     suggestion.state = "accepted" if accept else "rejected"
-    suggestion.decided_by, suggestion.decided_at, suggestion.note = by.id, now, note
+    suggestion.decided_by = by.id
+    suggestion.decided_at = now
+    suggestion.note = note
     mask_actions.reapply(Record.of(suggestion))  # the note is hidden with its correction
     audit_trail.write_audit_entry(
         by, "minutes.decide_suggestion", session.ref, now, number=number, accepted=accept
@@ -361,10 +361,8 @@ def _finalize_if_signed(
     If only a chair who has left office is missing, they are finalised with a reservation.
     """
     lines = [signer for signer in queries.sign_lines(session.id) if signer.round == minutes.round]
-    drawn, missing = (
-        sum(signer.part == "member" for signer in lines),
-        [signer for signer in lines if signer.text_hash != text_hash],
-    )
+    drawn = sum(signer.part == "member" for signer in lines)
+    missing = [signer for signer in lines if signer.text_hash != text_hash]
     if any(signer.part == "member" for signer in missing):
         return False
     if drawn < rules.SIGNERS and drawn < len(
@@ -396,7 +394,9 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
     text_hash = hash_minutes(minutes, corrections)
     if settled and _finalize_if_signed(by, session, minutes, text_hash, "stand", now):
         return
-    minutes.round, minutes.due_at, minutes.lot_id = 2, _compute_signing_deadline(session, now), None
+    minutes.due_at = _compute_signing_deadline(session, now)
+    minutes.round = 2
+    minutes.lot_id = None
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")

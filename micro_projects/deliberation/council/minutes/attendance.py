@@ -32,7 +32,8 @@ def describe_attendance(
         )
 
     lines = [(_("主持人"), stored[0][0]["facts"].get("chair", ""))]
-    drafted, current = stored_messages.paragraph_shown(stored[_ATTENDANCE - 1]), paragraphs[_ATTENDANCE - 1]
+    drafted = stored_messages.paragraph_shown(stored[_ATTENDANCE - 1])
+    current = paragraphs[_ATTENDANCE - 1]
     if current == drafted:
         readable = [row for row in suggestions if row.paragraph == _ATTENDANCE and row.text == row.text_told]
         current = rules.paragraph_text_at(drafted, readable)

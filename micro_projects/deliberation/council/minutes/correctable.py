@@ -95,7 +95,8 @@ class MinutesText(_SessionRecord):
         """Refuse an edit to what the minutes say of a vote."""
         for name, text in edit.values.items():
             field = self._paragraphs[name]
-            old, new = rules.extract_results(field.value), rules.extract_results(text)
+            old = rules.extract_results(field.value)
+            new = rules.extract_results(text)
             require(clerical_rules.keeps_meaning(old, new, field.names), RESULT_FIXED)
         return Assessment(confirmers=frozenset({"council_member", "moderator", "officer"}))
 
@@ -133,7 +134,8 @@ class AttendanceList(_SessionRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Say which votes fall. Only those who can void a vote confirm such a correction."""
-        present, names = self._find_present(edit), self._state.named
+        present = self._find_present(edit)
+        names = self._state.named
         paragraph = build_message(
             ATTENDED,
             base=len(names),
@@ -169,7 +171,8 @@ class AttendanceList(_SessionRecord):
 
     def _stands(self, motion: Motion, present: set[int]) -> bool:
         """Return whether a result holds, however the added members or secret voters may have voted."""
-        session_state, at = self._state, motion.declared_at
+        session_state = self._state
+        at = motion.declared_at
         assert at is not None
         aside = session_state.aside(session_state.item_of(motion), motion)
         counted = session_state.voted(motion) | {
@@ -177,7 +180,8 @@ class AttendanceList(_SessionRecord):
             for row in session_state.attendance
             if row.came_at <= at and (row.left_at is None or row.left_at > at) and not self.minutes.on_paper
         }
-        removed, added = counted - aside - present, present - session_state.there - aside
+        removed = counted - aside - present
+        added = present - session_state.there - aside
         if not removed and not added:
             return True
         entitled = (motion.entitled or 0) - len(removed) + len(added)
@@ -199,7 +203,8 @@ def list_session_records(subject: SubjectRow) -> list[Correctable]:
     if minutes is None:
         return []
     session = db.session.get_one(CouncilSession, subject.id)
-    owner, page = (subject, subject.code, subject.id), Link("council.minutes", {"code": subject.code})
+    owner = (subject, subject.code, subject.id)
+    page = Link("council.minutes", {"code": subject.code})
     records: list[Correctable] = [
         AttendanceList(*owner, build_message(N_("到会名单")), page, session, minutes)
     ]

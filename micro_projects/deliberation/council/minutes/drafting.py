@@ -102,7 +102,8 @@ def _describe_attendance(record: Record) -> list[Sentence]:
 
 def _list_present_at_opening(record: Record) -> list[Attendance]:
     """Return the attendance rows of the members present when the session opened, in seat order."""
-    session_state, opened = record.hall, record.hall.session.opened_at
+    session_state = record.hall
+    opened = record.hall.session.opened_at
     assert opened is not None
     if record.paper:
         return [session_state.came[person] for person in record.paper.proceedings.attendance]
@@ -116,7 +117,8 @@ def _list_present_at_opening(record: Record) -> list[Attendance]:
 
 def _describe_arrivals_and_departures(record: Record) -> list[Sentence]:
     """Return sentences for arrivals, departures and quorum changes after the opening, in chronological order."""
-    session_state, session = record.hall, record.hall.session
+    session_state = record.hall
+    session = record.hall.session
     assert session.opened_at is not None
     moves = []
     for attendance in session_state.attendance:
@@ -171,7 +173,8 @@ def as_name_list(names: Iterable[str]) -> dict[str, list[str]]:
 
 def _describe_closing(record: Record) -> list[Sentence]:
     """Draft the closing sentences: decisions taken, items postponed and the final quorum count."""
-    session_state, session = record.hall, record.hall.session
+    session_state = record.hall
+    session = record.hall.session
     decided = session_state.decisive()
     sentences = []
     if session_state.items:

@@ -244,7 +244,8 @@ def _describe_vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sen
 def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences naming how each member voted and who was present but did not vote."""
     session_state = record.hall
-    votes, sentences = session_state.votes.get(motion.id, []), []
+    votes = session_state.votes.get(motion.id, [])
+    sentences = []
     for choice in rules.VOTES:
         names = [vote.name for vote in votes if vote.choice == choice]
         if names:

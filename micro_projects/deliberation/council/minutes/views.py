@@ -48,10 +48,8 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
     text_hash = actions.hash_minutes(minutes_row, corrections)
     record_version(_count_accepted(corrections))
     drafted = session.state == "minutes_drafted"
-    drafts, suggestions = (
-        actions.drafts_of(minutes_row),
-        [correction.row for correction in corrections],
-    )
+    drafts = actions.drafts_of(minutes_row)
+    suggestions = [correction.row for correction in corrections]
     current = [
         rules.paragraph_text_at(
             draft, [suggestion for suggestion in suggestions if suggestion.paragraph == number]
@@ -129,7 +127,8 @@ def _redirect_to_minutes(code: str) -> Any:
 @allow("minutes.name_lot")
 def name_lot(code: str) -> Any:
     """Announce the source and time of the public number that will seed the random draw of the minutes' signers."""
-    session, form = queries.session(code), AnnounceDrawForm()
+    session = queries.session(code)
+    form = AnnounceDrawForm()
     return handle_form(
         form,
         lambda at: actions.announce_signer_draw(
@@ -147,7 +146,8 @@ def enter_number(code: str) -> Any:
 
     A second person's matching entry runs the draw.
     """
-    session, form = queries.session(code), DrawNumberForm()
+    session = queries.session(code)
+    form = DrawNumberForm()
     return handle_form(
         form,
         lambda at: actions.enter_number(get_actor(), session, form.number.data, at),
@@ -160,7 +160,8 @@ def enter_number(code: str) -> Any:
 @allow("minutes.suggest")
 def suggest(code: str) -> Any:
     """Submit a proposed correction to the minutes."""
-    session, form = queries.session(code), Suggest()
+    session = queries.session(code)
+    form = Suggest()
     return handle_form(
         form,
         lambda at: actions.suggest(get_actor(), session, form.paragraph.data, form.text.data, at),
@@ -174,7 +175,8 @@ def suggest(code: str) -> Any:
 @allow("minutes.decide_suggestion")
 def decide_suggestion(code: str, number: int) -> Any:
     """Accept or reject a proposed correction to the minutes."""
-    session, form = queries.session(code), DecideSuggestion()
+    session = queries.session(code)
+    form = DecideSuggestion()
     choice = request.form.get("choice", "")
     require(choice in ("accept", "reject"), refusals.WRONG_CHOICE)
     return handle_form(

@@ -64,7 +64,8 @@ def _find_barred_choices(by: Actor, referred: Sequence[Waiting], now: datetime) 
     """Return, by motion id, the choice that the officer `by` may not make on one community's referred motions:
     ``either`` on a conflict of interest, or the one that would confirm their own earlier decision.
     """
-    session, items = referred[0][0], [item for _, item, _, _ in referred]
+    session = referred[0][0]
+    items = [item for _, item, _, _ in referred]
     officers = (
         people_queries.holders(session.path, now, ("officer",))
         if any(is_own_decision for *_, is_own_decision in referred)

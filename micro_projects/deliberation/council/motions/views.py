@@ -34,9 +34,11 @@ from micro_projects.web.transactions import begin_write
 @allow("motion.move")
 def move(code: str, number: int) -> Any:
     """Submit a motion on an agenda item: a main motion, an amendment or a procedural motion."""
-    session, people = queries.session(code), read_selected_members()
+    session = queries.session(code)
+    people = read_selected_members()
     item = queries.item(session.id, number)
-    kind, form = read_choice("kind", rules.MOTION_KINDS), Move()
+    kind = read_choice("kind", rules.MOTION_KINDS)
+    form = Move()
     for_self = not people
     page = seat_page if for_self else chair_page
     if kind in ("main", "amendment") and not form.validate():
@@ -60,7 +62,9 @@ def move_new(code: str) -> Any:
 
     The mover is the current user, or the member selected in the form when the chair acts on their behalf.
     """
-    session, people, form = queries.session(code), read_selected_members(), Move()
+    session = queries.session(code)
+    people = read_selected_members()
+    form = Move()
     for_self = not people
     return handle_form(
         form,
@@ -76,7 +80,8 @@ def move_new(code: str) -> Any:
 @allow("motion.second")
 def second(code: str, number: int) -> Any:
     """Second a motion, as the current member or as the chair on a member's behalf."""
-    session, people = queries.session(code), read_selected_members()
+    session = queries.session(code)
+    people = read_selected_members()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         require_unchanged(motion.text_facts)
@@ -88,7 +93,9 @@ def second(code: str, number: int) -> Any:
 @allow("motion.reword")
 def reword(code: str, number: int) -> Any:
     """Correct the text of a motion that has not been seconded yet."""
-    session, form, for_self = queries.session(code), Move(), "own" in request.form
+    session = queries.session(code)
+    form = Move()
+    for_self = "own" in request.form
     motion = queries.motion(session.id, number)
     return handle_form(
         form,
@@ -102,7 +109,8 @@ def reword(code: str, number: int) -> Any:
 @allow("motion.withdraw")
 def withdraw(code: str, number: int) -> Any:
     """Withdraw a motion, as its mover or as the chair on the mover's behalf."""
-    session, people = queries.session(code), read_selected_members()
+    session = queries.session(code)
+    people = read_selected_members()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         actions.withdraw(get_actor(), session, motion, at, mover_id=people[0] if people else None)
@@ -125,7 +133,8 @@ def let_fall(code: str, number: int) -> Any:
 def divide(code: str, number: int) -> Any:
     """Split a motion at the selected text positions into parts that are voted on separately."""
     session = queries.session(code)
-    motion, for_self = queries.motion(session.id, number), "own" in request.form
+    motion = queries.motion(session.id, number)
+    for_self = "own" in request.form
     places = request.form.getlist("cut")[:100]
     numbers = [
         int(position)
@@ -153,8 +162,10 @@ def ask_secret(code: str, number: int) -> Any:
 @allow("motion.decide_in_office")
 def decide_in_office(code: str, number: int) -> Any:
     """Submit the sub-district's decision on a motion that the council referred to it."""
-    session, form = queries.session(code), OfficeDecision()
-    motion, choice = queries.motion(session.id, number), read_choice("choice", ("grant", "deny"))
+    session = queries.session(code)
+    form = OfficeDecision()
+    motion = queries.motion(session.id, number)
+    choice = read_choice("choice", ("grant", "deny"))
     return handle_form(
         form,
         lambda at: vote_effects.decide_in_office(

@@ -240,7 +240,8 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
         return "adjourned"
     if vote_effects.postpone_if_outdated(by, session_state, item, now):
         return "put_off"
-    count, replaced = session_state.count(item, motion), committee_limits.was_replaced(session)
+    count = session_state.count(item, motion)
+    replaced = committee_limits.was_replaced(session)
     if replaced:
         motion.reason = rules.REPLACED
     if replaced or not count.met or count.base < rules.SMALLEST_BASE:
@@ -250,10 +251,15 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     _require_voting_complete(session_state, motion, majority, now)
     cast = _count_votes(session_state, motion)
     actions.note_count(session, "declaration", count, now, motion.id)
-    motion.base, motion.quorum, motion.entitled = count.base, count.needed, count.present
+    motion.base = count.base
+    motion.quorum = count.needed
+    motion.entitled = count.present
     motion.needed = rules.yes_needed(count.present, majority)
-    motion.ayes, motion.noes, motion.abstentions = cast["yes"], cast["no"], cast["abstain"]
-    motion.declared_at, motion.declared_by = now, by.id
+    motion.ayes = cast["yes"]
+    motion.noes = cast["no"]
+    motion.abstentions = cast["abstain"]
+    motion.declared_at = now
+    motion.declared_by = by.id
     carried = rules.carried(cast["yes"], count.present, majority)
     figures = {"yes": cast["yes"], "no": cast["no"], "abstain": cast["abstain"], "entitled": count.present}
     act = "carry" if carried else "lose"
@@ -279,7 +285,8 @@ def _require_voting_complete(
     if motion.form == "roll_call":
         return
     voters = {member.person_id for member in session_state.voters(motion)}
-    silent, until = voters - session_state.voted(motion), motion.state_since + vote_rules.PATIENCE
+    silent = voters - session_state.voted(motion)
+    until = motion.state_since + vote_rules.PATIENCE
     if not silent or now >= until:
         return
     yes = sum(cast_vote.choice == "yes" for cast_vote in session_state.votes[motion.id])

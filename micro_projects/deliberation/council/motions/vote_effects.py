@@ -47,7 +47,8 @@ def refer_item(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, 
     a committee returns the item to the full council (``to_council``). The item's main motions are handed on,
     whichever motion was `called`; a recusal motion goes alone, and the item is postponed.
     """
-    session, base = hall.session, hall.count(item, called).base
+    session = hall.session
+    base = hall.count(item, called).base
     if session.form == "committee":
         actions.postpone_item(by, hall, item, now)
         return "to_council"
@@ -61,7 +62,8 @@ def refer_item(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, 
         [candidate for candidate in hall.mains(item) if candidate.state == "seconded"] if about_item else []
     )
     for motion in mains or [called]:
-        motion.base, motion.due_at = base, until
+        motion.base = base
+        motion.due_at = until
         audit_trail.apply_transition(
             motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base
         )

@@ -79,7 +79,8 @@ def divides(text: str, parts: Sequence[str]) -> bool:
     """Return whether `parts` are two or more pieces that join to exactly `text`, ignoring whitespace between them."""
     rest = text
     for part in parts:
-        rest, piece = rest.lstrip(), part.strip()
+        rest = rest.lstrip()
+        piece = part.strip()
         if not piece or not rest.startswith(piece):
             return False
         rest = rest[len(piece) :]

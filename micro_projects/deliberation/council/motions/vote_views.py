@@ -29,7 +29,8 @@ from micro_projects.web.transactions import begin_write
 @allow("motion.call")
 def call_vote(code: str, number: int) -> Any:
     """Start the vote on a motion, as an open, roll-call or secret vote."""
-    session, form = queries.session(code), read_choice("form", vote_rules.FORMS)
+    session = queries.session(code)
+    form = read_choice("form", vote_rules.FORMS)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.call_vote(get_actor(), session, motion, at, form, ends=False)
@@ -40,7 +41,8 @@ def call_vote(code: str, number: int) -> Any:
 @allow("motion.vote")
 def vote(code: str, number: int) -> Any:
     """Cast or change the current member's vote on a motion."""
-    session, choice = queries.session(code), read_choice("choice", rules.VOTES)
+    session = queries.session(code)
+    choice = read_choice("choice", rules.VOTES)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.vote(get_actor(), session, motion, choice, at)
@@ -57,7 +59,8 @@ def record_votes(code: str, number: int) -> Any:
         with begin_write() as at:
             vote_actions.record_others(get_actor(), session, motion, read_unselected_members(), at)
         return redirect_to_session(code, False)
-    people, choice = read_selected_members(), read_choice("choice", rules.VOTES)
+    people = read_selected_members()
+    choice = read_choice("choice", rules.VOTES)
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -69,7 +72,8 @@ def record_votes(code: str, number: int) -> Any:
 @allow("motion.pass_over")
 def pass_over(code: str, number: int) -> Any:
     """Skip the member who does not answer in a roll call."""
-    session, people = queries.session(code), read_selected_members()
+    session = queries.session(code)
+    people = read_selected_members()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -103,7 +107,8 @@ def declare(code: str, number: int) -> Any:
 @allow("motion.call")
 def call_joint_vote(code: str) -> Any:
     """Call one vote on the ticked agenda items."""
-    session, numbers = queries.session(code), set(request.form.getlist("item", type=int))
+    session = queries.session(code)
+    numbers = set(request.form.getlist("item", type=int))
     return handle_form(
         None,
         lambda at: joint_vote_actions.call_joint_vote(get_actor(), session, numbers, at),

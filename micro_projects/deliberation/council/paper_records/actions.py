@@ -78,7 +78,9 @@ def confirm_record(by: Actor, session: CouncilSession, now: datetime) -> None:
         )
     chair = require_found(people_queries.actor(record.entered_by, now), rules.ENTER_AGAIN)
     require(may(chair, "session.enter_record", session.place_id, session.path), rules.ENTER_AGAIN)
-    record.reviewed_by, record.reviewed_at, record.confirmed = by.id, now, True
+    record.reviewed_by = by.id
+    record.reviewed_at = now
+    record.confirmed = True
     audit_trail.write_audit_entry(by, "session.confirm_record", session.ref, now, record=record.id)
     require(replay.replay_record(chair, session, record, now) == record.results_json, rules.ENTER_AGAIN)
     recipients = {chair.id, *(member.person_id for member in members_of(session))}
@@ -93,7 +95,9 @@ def return_record(by: Actor, session: CouncilSession, reason: str, now: datetime
     permit(by, "session.review_record", session.place_id, session.path)
     record = _get_record_to_review(by, session)
     require(reason, refusals.EMPTY_REASON)
-    record.reviewed_by, record.reviewed_at, record.return_reason = by.id, now, reason
+    record.reviewed_by = by.id
+    record.reviewed_at = now
+    record.return_reason = reason
     audit_trail.write_audit_entry(by, "session.return_record", session.ref, now, record=record.id)
     message = build_message(RETURNED, session=session.code)
     send_notification([record.entered_by], message, f"{url(session)}/paper", now)

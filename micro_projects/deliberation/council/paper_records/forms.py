@@ -77,7 +77,8 @@ class VoteForm(Form):
         self, members: Sequence[Member], item: AgendaItem, target: Member | None = None, **options: Any
     ) -> None:
         """Offer the motions that the item allows."""
-        self.item, self.target = item, target
+        self.item = item
+        self.target = target
         self.target_id = target.person_id if target else None
         self.takes_text = item.purpose == rules.FREE and not target
         self.takes_recusals = item.purpose not in rules.NO_RECUSAL and not target
@@ -102,7 +103,8 @@ class VoteForm(Form):
         """Prefill from an earlier record."""
         self.motion.data = vote.kind if vote else NO_VOTE
         if vote:
-            self.text.data, self.reason.data = vote.text, vote.recusal_reason
+            self.text.data = vote.text
+            self.reason.data = vote.recusal_reason
             self.grounds.data = vote.grounds
             for name in EXCEPTIONS:
                 self[name].tick(getattr(vote, name))

@@ -92,7 +92,8 @@ def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: d
     committee_limits.require_runs(session, queries.day_of(session))
     if session.state == "convened":
         audit_trail.apply_transition(session, rules.SESSION, "check_in", by=chair, at=now)
-    session_state, attendance = load_session_state(session), record.proceedings.attendance
+    session_state = load_session_state(session)
+    attendance = record.proceedings.attendance
     for person_id in session_state.here:
         require(person_id in attendance, paper_record_rules.CHECKED_IN, name=session_state.names[person_id])
     for person_id, channel in attendance.items():
@@ -104,7 +105,8 @@ def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: d
 
 def _hold_session(chair: Actor, session_state: SessionState, record: PaperRecord, now: datetime) -> None:
     """Open the session, take the recorded votes in agenda order and close it."""
-    session, proceedings = session_state.session, record.proceedings
+    session = session_state.session
+    proceedings = record.proceedings
     actions.mark_opened(chair, session_state, record.started_at, now)
     for item in session_state.items:
         if vote := proceedings.find_vote(item.number):
@@ -180,11 +182,9 @@ def _take_vote(
     """Call the vote among those in the room, cast their votes and declare the result."""
     session_state = _update_presence(chair, session, vote, proceedings, now)
     item = session_state.item_of(motion)
-    recused, session_count, count = (
-        session_state.aside(item, motion),
-        session_state.count(),
-        session_state.count(item, motion),
-    )
+    recused = session_state.aside(item, motion)
+    session_count = session_state.count()
+    count = session_state.count(item, motion)
     for person_id in (*vote.no, *vote.abstain):
         require(
             person_id not in recused, paper_record_rules.MUST_BE_RECUSED, name=session_state.names[person_id]

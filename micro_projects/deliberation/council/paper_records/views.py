@@ -170,7 +170,8 @@ def confirm_record(code: str) -> Any:
 @allow("session.review_record")
 def return_record(code: str) -> Any:
     """Send the paper record back to the moderator."""
-    session, form = session_queries.session(code), ReturnForm()
+    session = session_queries.session(code)
+    form = ReturnForm()
 
     def send_back(now: datetime) -> None:
         """Return the record that was shown."""
@@ -189,7 +190,8 @@ def return_record(code: str) -> Any:
 @allow("session.enter_record")
 def report_not_held(code: str) -> Any:
     """Publish that a session did not take place."""
-    session, form = session_queries.session(code), Reason()
+    session = session_queries.session(code)
+    form = Reason()
     return handle_form(
         form,
         lambda now: actions.report_not_held(get_actor(), session, form.reason.data, now),

@@ -6,7 +6,8 @@ from micro_projects.kernel.refusal import N_
 
 BY = {"members": N_("议事会成员"), "residents": N_("居民")}
 """Groups that may petition for a session, with labels."""
-MEMBERS, RESIDENTS = "members", "residents"
+MEMBERS = "members"
+RESIDENTS = "residents"
 SHARE_OF_MEMBERS = 5
 
 

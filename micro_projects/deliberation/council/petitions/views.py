@@ -27,8 +27,10 @@ from micro_projects.web.preview import publish
 @allow("requirement.start")
 def start_requirement(place: str) -> Any:
     """Start a petition to convene a session, adding the first signature."""
-    community, form = place_queries.community(place), PetitionForm()
-    petitioners, entry = form.by.data or rules.MEMBERS, form.entry.data or ""
+    community = place_queries.community(place)
+    form = PetitionForm()
+    petitioners = form.by.data or rules.MEMBERS
+    entry = form.entry.data or ""
     return handle_form(
         form,
         lambda at: actions.start(
@@ -44,7 +46,8 @@ def start_requirement(place: str) -> Any:
 @allow("requirement.sign")
 def sign_requirement(place: str) -> Any:
     """Sign the open petition to convene a session, provided that it is still the one the page showed."""
-    community, form = place_queries.community(place), AssistedResidentForm()
+    community = place_queries.community(place)
+    form = AssistedResidentForm()
     by = form.by.data or rules.MEMBERS
 
     def sign_petition(at: datetime) -> None:

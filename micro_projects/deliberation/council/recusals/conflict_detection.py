@@ -49,11 +49,13 @@ def grounds_of(every: Sequence[ConflictSubject], members: Collection[int], on: d
     place_ids = list({subject.place_id for subject in every})
     parties_of = interested_parties.find_by_subject(Subject(subject.kind, subject.id) for subject in every)
     all_parties = set().union(*parties_of.values())
-    housemates, kin = _load_housemates(place_ids, all_parties), _load_kin(place_ids, all_parties, on)
+    housemates = _load_housemates(place_ids, all_parties)
+    kin = _load_kin(place_ids, all_parties, on)
     homes = _load_home_locations(place_ids, on)
     results = []
     for subject in every:
-        parties, place_id = parties_of.get(subject.id, set()), subject.place_id
+        parties = parties_of.get(subject.id, set())
+        place_id = subject.place_id
         by_ground = {
             "author": parties,
             "household": _find_related_people(parties, housemates[place_id]),

@@ -48,7 +48,8 @@ def interest_register(place: str) -> Any:
 @allow("council.declare_interests")
 def interests(place: str) -> Any:
     """Show the current member's declarations of interest, or submit a new one."""
-    community, form = place_queries.community(place), DeclareInterest()
+    community = place_queries.community(place)
+    form = DeclareInterest()
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
     def build_next_url(row: Interest) -> str:

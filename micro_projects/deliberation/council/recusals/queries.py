@@ -40,7 +40,8 @@ class OpenChallenge(NamedTuple):
 @cache
 def _select_challenges() -> Select[*tuple[Any, ...]]:
     """Build the base query for recusal challenges, with the item number and both people's names."""
-    target, challenger = aliased(Person), aliased(Person)
+    target = aliased(Person)
+    challenger = aliased(Person)
     return (
         select(
             Challenge.id,

@@ -77,7 +77,8 @@ class Location(NamedTuple):
 
 def metres(a: Location, b: Location) -> float:
     """Return the great-circle (haversine) distance between two locations, in metres."""
-    lat_a, lat_b = radians(a.lat / 1e6), radians(b.lat / 1e6)
+    lat_a = radians(a.lat / 1e6)
+    lat_b = radians(b.lat / 1e6)
     lon = radians((b.lon - a.lon) / 1e6)
     h = sin((lat_b - lat_a) / 2) ** 2 + cos(lat_a) * cos(lat_b) * sin(lon / 2) ** 2
     return 2 * EARTH_METRES * asin(min(1.0, sqrt(h)))

@@ -38,7 +38,8 @@ def _render_recusals_page(
     session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None
 ) -> str:
     """Render a session's recusals and challenges, with the form for challenging a member."""
-    actor, items = get_actor_or_none(), recusal_queries.items(session.id)
+    actor = get_actor_or_none()
+    items = recusal_queries.items(session.id)
     members = member_queries.members_of(session)
     open_items = [
         agenda_item

@@ -168,7 +168,8 @@ def count(
         require(seat_rules.counts_right(entitled, took_part, list(cast.values())), seat_rules.COUNTS_WRONG)
         for candidate in nominees:
             candidate.row.votes = cast[candidate.row.person_id]
-        row.entitled, row.took_part = entitled, took_part
+        row.entitled = entitled
+        row.took_part = took_part
         winner = seat_rules.winner(cast)
     row.counted_by = by.id
     row.winner_id = winner

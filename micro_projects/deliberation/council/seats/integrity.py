@@ -21,13 +21,16 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 
-SEATS, COMMITTEE = "council seats", "standing committee"
+SEATS = "council seats"
+COMMITTEE = "standing committee"
 
 
 def one_on_a_seat() -> Iterator[Finding]:
     """Yield a finding for each pair of overlapping terms on one seat."""
-    member_a, member_b = aliased(CouncilMember), aliased(CouncilMember)
-    term_a, term_b = aliased(RoleHolding), aliased(RoleHolding)
+    member_a = aliased(CouncilMember)
+    member_b = aliased(CouncilMember)
+    term_a = aliased(RoleHolding)
+    term_b = aliased(RoleHolding)
     query = (
         select(CouncilSeat.number, CouncilSeat.place_id)
         .join(member_a, member_a.seat_id == CouncilSeat.id)
@@ -79,7 +82,8 @@ def set_by_motion() -> Iterator[Finding]:
 
 def reported() -> Iterator[Finding]:
     """Yield a finding for each committee session whose decisions were left off the next council session's agenda."""
-    earlier, met = aliased(SubjectRow), aliased(SubjectRow)
+    earlier = aliased(SubjectRow)
+    met = aliased(SubjectRow)
     council = aliased(CouncilSession)
     decided = exists().where(AgendaItem.session_id == CouncilSession.id, AgendaItem.state == "decided")
     listed = exists().where(AgendaItem.subject_id == CouncilSession.id, AgendaItem.purpose == REPORT)

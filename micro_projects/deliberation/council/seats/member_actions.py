@@ -144,7 +144,9 @@ def _end_term(by: Actor, place: Place, person_id: int, on: date, reason: str, no
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
         return  # the role predates seats; its own log entry records the end
-    had_left, row.left_why = bool(row.left_why), row.left_why or reason  # keep the first reason
+    # keep the first reason
+    had_left = bool(row.left_why)
+    row.left_why = row.left_why or reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
         renewal.until_on = renewal.from_on
         people_hookspecs.role_ended.emit(renewal, now)

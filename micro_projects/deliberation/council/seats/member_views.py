@@ -37,7 +37,8 @@ def today() -> date:
 @allow("council.read")
 def members(place: str) -> Any:
     """Show a community's council seats, members and vacancies. A member also sees their upcoming recusals."""
-    community, actor = place_queries.community(place), get_actor_or_none()
+    community = place_queries.community(place)
+    actor = get_actor_or_none()
     sitting = queries.members(community.id, today())
     seats = seat_queries.seats(community.id, today())
     return render_template(
@@ -139,7 +140,8 @@ def _render_form_page(
 @allow("council.end_member")
 def end_member(place: str, token: str) -> Any:
     """Show or submit the form that ends a member's term early."""
-    community, form = place_queries.community(place), EndMember()
+    community = place_queries.community(place)
+    form = EndMember()
     _require_permission("council.end_member", community)
     sitting = queries.members(community.id, today())
     member = require_found(
@@ -161,7 +163,8 @@ def end_member(place: str, token: str) -> Any:
 @allow("council.resign")
 def resign(place: str) -> Any:
     """Show or submit the form with which the current member resigns."""
-    community, form = place_queries.community(place), Resign()
+    community = place_queries.community(place)
+    form = Resign()
     _require_permission("council.resign", community)
     return handle_form(
         form,

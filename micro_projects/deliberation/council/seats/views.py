@@ -37,7 +37,8 @@ def council_seat(place: str, number: int) -> Any:
 
 def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
     """Render a council seat with its terms, vacancy and by-elections."""
-    seat, actor = queries.seat(place.id, number), get_actor_or_none()
+    seat = queries.seat(place.id, number)
+    actor = get_actor_or_none()
     elections = queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
     record_version(latest.id if latest else 0)
@@ -67,7 +68,8 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
 @allow("council.add_seat")
 def add_seat(place: str) -> Any:
     """Show or submit the form for creating a council seat."""
-    community, form = place_queries.community(place), AddSeat()
+    community = place_queries.community(place)
+    form = AddSeat()
     require(may(get_actor(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
     grids = {grid.code: grid for grid in place_queries.grids(community.id)}
     form.grid.choices = [
@@ -94,7 +96,8 @@ def add_seat(place: str) -> Any:
 @allow("seat.announce")
 def announce(place: str, number: int) -> Any:
     """Show or submit the form for announcing a by-election for a seat."""
-    community, form = place_queries.community(place), Announce()
+    community = place_queries.community(place)
+    form = Announce()
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = queries.seat(community.id, number)
 
@@ -151,7 +154,8 @@ def _read_votes() -> dict[int, int]:
 @allow("seat.count")
 def count(place: str, number: int) -> Any:
     """Submit the vote counts, or the draw's public number, for a seat's by-election."""
-    community, form = place_queries.community(place), Count()
+    community = place_queries.community(place)
+    form = Count()
     return handle_form(
         form,
         lambda at: election_actions.count(
@@ -202,7 +206,8 @@ def not_certified(place: str, number: int) -> Any:
 
 def _handle_void_form(place: str, number: int) -> Any:
     """Handle the form that voids a seat's latest by-election."""
-    community, form = place_queries.community(place), Void()
+    community = place_queries.community(place)
+    form = Void()
 
     def void_election(at: datetime) -> Any:
         """Void the seat's latest by-election with the submitted reason."""

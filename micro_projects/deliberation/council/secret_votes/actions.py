@@ -32,8 +32,9 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import permit
 
-SLIP_LENGTH, SLIP_GROUP = 8, 4
-"""About 34.8 random bits plus a check character; a few dozen wrong attempts are allowed before rate limiting."""
+# About 34.8 random bits plus a check character; a few dozen wrong attempts are allowed before rate limiting.
+SLIP_LENGTH = 8
+SLIP_GROUP = 4
 VISITOR = Actor(None, "持表决码的成员")  # zh only
 """The anonymous actor for whoever types a code on the shared tablet."""
 

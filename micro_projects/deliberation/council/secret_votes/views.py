@@ -27,7 +27,8 @@ from micro_projects.web.transactions import begin_attempt, begin_write
 @allow("motion.give_slip")
 def give_slip(code: str, number: int) -> Any:
     """Issue a one-time voting code for each selected member and redirect to the page that displays them."""
-    session, people = queries.session(code), read_selected_members()
+    session = queries.session(code)
+    people = read_selected_members()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:

@@ -117,7 +117,8 @@ def check_in_all(
     """Check in the members `people` by `channel`. Anyone but the chair may only check themselves in, as online."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    session_state, chairs = state.load_session_state(session), queries.chairs(by, session)
+    session_state = state.load_session_state(session)
+    chairs = queries.chairs(by, session)
     for person_id in dict.fromkeys(people):
         require(chairs or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
         record_presence(by, session_state, person_id, channel, now)
@@ -205,10 +206,12 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
 
 def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetime) -> None:
     """Record that `by` opened the session at `opened_at` with a quorum. The caller must check the permission."""
-    session, count = hall.session, hall.count()
+    session = hall.session
+    count = hall.count()
     require(count.met, refusals.NO_QUORUM, **count._asdict())
     note_count(session, "opening", count, opened_at)
-    session.chair_id, session.opened_at = by.id, opened_at
+    session.chair_id = by.id
+    session.opened_at = opened_at
     audit_trail.apply_transition(
         session, rules.SESSION, "open", by=by, at=now, present=count.present, base=count.base
     )
@@ -270,7 +273,8 @@ def mark_closed(by: Actor, hall: SessionState, ended_at: datetime, now: datetime
 
     The caller must check the permission.
     """
-    session, count = hall.session, hall.count()
+    session = hall.session
+    count = hall.count()
     note_count(session, "closing", count, ended_at)
     session.ended_at = ended_at
     _postpone_remaining_items(by, hall, now)

@@ -155,7 +155,8 @@ class SessionState:
 
     def entitled(self, item: AgendaItem, motion: Motion | None = None) -> list[Member]:
         """Return the members present who may vote on an item, or on one of its motions."""
-        present, excluded = self.here, self.aside(item, motion)
+        present = self.here
+        excluded = self.aside(item, motion)
         return [
             member
             for member in self.members

@@ -144,7 +144,8 @@ def rule_on(
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
     require(ruling in rules.RULINGS, live_refusals.RULING_MISSING)
     require(reason, live_refusals.RULING_NEEDS_REASON)
-    speech.ruling, speech.ruling_reason = ruling, reason
+    speech.ruling = ruling
+    speech.ruling_reason = reason
     audit_trail.write_audit_entry(by, "speech.rule", session.ref, now, speech=speech.number, ruling=ruling)
     end_speech(by, session, speech, now)
 

@@ -43,7 +43,8 @@ def ask_to_speak(code: str) -> Any:
 @allow("speech.give")
 def give_word(code: str, number: int) -> Any:
     """Give the floor to a waiting member, with a reason if they are not next in order."""
-    session, form = queries.session(code), OutOfTurn()
+    session = queries.session(code)
+    form = OutOfTurn()
     speech = speech_queries.speech(session.id, number)
     return _handle_chair_form(
         code, form, lambda at: actions.give(get_actor(), session, speech, form.reason.data or "", at)
@@ -65,7 +66,8 @@ def end_speech(code: str, number: int) -> Any:
 @allow("speech.write_down")
 def write_down(code: str, number: int) -> Any:
     """Save the chair's summary of a speech for the minutes."""
-    session, form = queries.session(code), SpeechSummaryForm()
+    session = queries.session(code)
+    form = SpeechSummaryForm()
     speech = speech_queries.speech(session.id, number)
     return _handle_chair_form(
         code,
@@ -78,7 +80,8 @@ def write_down(code: str, number: int) -> Any:
 @allow("speech.rule")
 def rule_on_point(code: str, number: int) -> Any:
     """Submit the chair's ruling on a point of order."""
-    session, form = queries.session(code), Ruling()
+    session = queries.session(code)
+    form = Ruling()
     speech = speech_queries.speech(session.id, number)
     ruling_and_reason = (request.form.get("ruling", ""), form.reason.data or "")
     return _handle_chair_form(

@@ -75,7 +75,8 @@ def request_session(by: Actor, cycle: Cycle, now: datetime) -> None:
     permit(by, "deliberation.request_session", cycle.place_id, cycle.path)
     rows = [row for row in queries.list_open_proposals(cycle, now) if row.status != "missed"]
     require(rows, rules.NOT_OPEN)
-    council, earlier_ids = queries.load_council(cycle, now), queries.list_requester_ids(cycle.id)
+    council = queries.load_council(cycle, now)
+    earlier_ids = queries.list_requester_ids(cycle.id)
     requests = len((earlier_ids | {by.id}) & council.member_ids)
     is_moderator = by.id in council.moderator_ids
     is_binding = is_moderator or requests >= rules.count_requests_needed(len(council.member_ids))

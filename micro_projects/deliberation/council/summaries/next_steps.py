@@ -74,7 +74,8 @@ def _iter_summary_steps(
     scope: Scope, batch: OpenBatch, rows: Sequence[queries.OpenProposal], writers: queries.Writers | None
 ) -> Iterator[NextStep]:
     """Yield the summary or, if everybody is recused from it, the request for a session."""
-    page, roles = Link("council.show_summary", batch.cycle.url_args), get_roles("deliberation.summarise")
+    page = Link("council.show_summary", batch.cycle.url_args)
+    roles = get_roles("deliberation.summarise")
     busy_ids: frozenset[int] = frozenset()
     if writers:
         due = queries.find_summary_deadline(rows)

@@ -87,10 +87,12 @@ def list_proposals_of_batches(cycles: Sequence[Cycle], now: datetime) -> list[Op
     rows = db.session.execute(*_select_open_proposals(list(rulesets), now)).all() if rulesets else []
     if not rows:
         return []
-    opinions, calendar = opinion_queries.in_force([row.Proposal.id for row in rows]), place_queries.calendar()
+    opinions = opinion_queries.in_force([row.Proposal.id for row in rows])
+    calendar = place_queries.calendar()
     proposals = []
     for row in rows:
-        proposal, ruleset = row.Proposal, rulesets[row.Proposal.cycle_id]
+        proposal = row.Proposal
+        ruleset = rulesets[row.Proposal.cycle_id]
         if row.list_closed:
             proposals.append(OpenProposal(proposal, "missed"))
             continue

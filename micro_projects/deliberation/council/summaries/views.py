@@ -37,7 +37,8 @@ def show_summary(place: str, year: Slug) -> str:
 @allow("deliberation.summarise")
 def publish_summary(place: str, year: Slug) -> Any:
     """Close the discussion and publish its summary."""
-    cycle, form = cycle_queries.cycle(place, year), SummaryForm()
+    cycle = cycle_queries.cycle(place, year)
+    form = SummaryForm()
 
     def save_summary(at: datetime) -> None:
         """Publish the summary, and have its preview name the proposals that stay behind."""
@@ -88,7 +89,8 @@ def _describe_left_out(cycle: Cycle, rows: Sequence[queries.OpenProposal]) -> st
 
 def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None) -> str:
     """Render the page; only the council sees the forms."""
-    actor, rows = get_actor_or_none(), queries.list_open_proposals(cycle, now())
+    actor = get_actor_or_none()
+    rows = queries.list_open_proposals(cycle, now())
     is_open = any(row.status != "missed" for row in rows)
     context: dict[str, Any] = {"writers": None, "covered": []}
     if actor and is_open and may(actor, "deliberation.summarise", cycle.place_id, cycle.path):

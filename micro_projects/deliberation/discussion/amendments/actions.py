@@ -155,14 +155,17 @@ def answer_merge(
     part = next((merge_part for merge_part, involved, _ in parts if involved.id == proposal.id), None)
     require(part is not None and part.agreed is None, rules.MERGE_ANSWERED)
     assert part is not None
-    part.agreed, part.answered_at, part.reason = agreed, now, "" if agreed else reason
+    part.agreed = agreed
+    part.answered_at = now
+    part.reason = "" if agreed else reason
     db.session.flush()
     audit_trail.write_audit_entry(
         by, "proposal.answer_merge", proposal.ref, now, on_behalf_of=behalf, agreed=agreed
     )
     decided = rules.agreed({merge_part.proposal_id: merge_part.agreed for merge_part, _, _ in parts})
     if decided is False:
-        offer.outcome, offer.closed_at = "declined", now
+        offer.outcome = "declined"
+        offer.closed_at = now
         hold_if_required("merge_refusal", offer.id, proposal.place_id, now)
         for _, involved, _ in parts:
             notifications.send([involved.author_id], notifications.NOT_MERGED, involved, now)
@@ -180,7 +183,8 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
     for _, proposal, _ in parts:
         if proposal.id != offer.survivor_id:
             _require_no_objections(proposal, now)
-    offer.outcome, offer.closed_at = "agreed", now
+    offer.outcome = "agreed"
+    offer.closed_at = now
     survivor = proposal_queries.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
     proposal_hookspecs.review_new_version(by, survivor, now)
@@ -241,7 +245,8 @@ def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
 
 def _close_offer(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     """Close a merge offer without merging, and notify the proposals' authors."""
-    offer.outcome, offer.closed_at = outcome, now
+    offer.outcome = outcome
+    offer.closed_at = now
     db.session.flush()
     parts = queries.merge_parts(offer.id)
     audit_trail.write_audit_entry(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)

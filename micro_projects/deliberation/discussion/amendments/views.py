@@ -48,7 +48,8 @@ def amend(code: str) -> Any:
 @allow("deliberation.amend")
 def amend_post(code: str) -> Any:
     """Publish a new version of a proposal's text (P7)."""
-    form, proposal = AmendForm(), proposal_queries.by_code(code)
+    form = AmendForm()
+    proposal = proposal_queries.by_code(code)
     if not form.validate() or not form.complete():
         return _render_amend_page(form, code), 422
 
@@ -97,7 +98,8 @@ def offering(code: str) -> Any:
 @allow("deliberation.merge")
 def offer(code: str) -> Any:
     """Submit an offer to merge proposals, for the other authors to answer (P7)."""
-    form, proposal = MergeForm(), proposal_queries.by_code(code)
+    form = MergeForm()
+    proposal = proposal_queries.by_code(code)
     if not form.validate() or not form.complete():
         return _render_offer_page(form, proposal_page_queries.load_proposal_page(code)), 422
     others = _split_codes(form.others.data)
@@ -145,12 +147,14 @@ def merge(token: str) -> Any:
 @allow("deliberation.answer_merge")
 def merge_post(token: str) -> Any:
     """Submit an author's agreement to, or refusal of, a merge offer (P7)."""
-    form, offer = AnswerMergeForm(), queries.merge(token)
+    form = AnswerMergeForm()
+    offer = queries.merge(token)
     proposal = proposal_queries.by_code(form.proposal.data or "")
 
     def record_answer(at: datetime) -> None:
         """Record the author's acceptance or rejection of the merge offer."""
-        reason, answer = form.reason.data or "", form.agreed.data
+        reason = form.reason.data or ""
+        answer = form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
         require(answer == "no" or adds_nothing(reason, *rules.ASSENT), rules.AGREED_WITH_REASON)
         actions.answer_merge(get_actor(), offer, proposal, answer == "yes", at, reason=reason)
@@ -166,7 +170,8 @@ def merge_post(token: str) -> Any:
 
 def _render_merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
     """Render a merge offer, comparing each proposal with the joint text."""
-    actor, offer = get_actor_or_none(), queries.merge(token)
+    actor = get_actor_or_none()
+    offer = queries.merge(token)
     parts = queries.merge_parts(offer.id)
     texts = queries.merged_texts(offer.id)
     redacted = {passage for passages in list_redacted_strings([*texts.values()]) for passage in passages}

@@ -42,7 +42,9 @@ def build_discussion_context(
     viewer_id = actor.person_id if actor else None
     stance_filter = request.args.get("stance", "")
     stance = {code or NO_STANCE: code for code in comment_rules.STANCES}.get(stance_filter)
-    threads, questions, stance_counts = [], [], {}
+    threads = []
+    questions = []
+    stance_counts = {}
     if has_posts:
         threads = queries.threads(proposal.id, paging.after_id(), page_size + 1, viewer_id, stance)
         questions = question_queries.of_proposal(proposal.id, viewer_id, question_queries.MOST + 1)

@@ -86,7 +86,8 @@ def resident(typed: str | None, place_id: int) -> Any:
 
 def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> str:
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
-    actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
+    actor = get_actor_or_none()
+    proposal_page = _load_public_proposal_page(code)
     context = display.build_discussion_context(proposal_page.proposal, actor)
     if not context["takes_questions"]:
         form.drop_questions()
@@ -135,7 +136,8 @@ def thread(code: str, token: str) -> Any:
 @allow("deliberation.comment")
 def reply(code: str, token: str) -> Any:
     """Post a reply to a comment."""
-    form, proposal = ReplyForm(), proposal_queries.by_code(code)
+    form = ReplyForm()
+    proposal = proposal_queries.by_code(code)
 
     def post_reply(at: datetime) -> None:
         """Post the submitted reply to the comment."""
@@ -154,7 +156,8 @@ def reply(code: str, token: str) -> Any:
 
 def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
     """Render a top-level comment with one page of its replies and the reply form."""
-    actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
+    actor = get_actor_or_none()
+    proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.parent_id is None, comment_rules.NO_COMMENT)
     viewer = actor.person_id if actor else None
@@ -186,7 +189,8 @@ def revise(code: str, token: str) -> Any:
 @allow("deliberation.revise")
 def revise_post(code: str, token: str) -> Any:
     """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
-    form, proposal_page = RevisionForm(), _load_public_proposal_page(code)
+    form = RevisionForm()
+    proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
 

@@ -97,7 +97,8 @@ class Price(Correctable):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Check the new price against the cap, and say which procedure follows."""
-        proposal, price = self.proposal, rules.total(self._list_new_items(edit))
+        proposal = self.proposal
+        price = rules.total(self._list_new_items(edit))
         ruleset = proposal_queries.cycle_of(proposal).pack
         require_no_interest(edit.requester, proposal)
         require_no_vote(proposal)
@@ -115,15 +116,20 @@ class Price(Correctable):
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Give the opinions again with the right price, under the procedure that it calls for."""
-        proposal, officer, items = self.proposal, edit.requester, self._list_new_items(edit)
-        price, earlier = rules.total(items), self._opinions.of
+        proposal = self.proposal
+        officer = edit.requester
+        items = self._list_new_items(edit)
+        price = rules.total(items)
+        earlier = self._opinions.of
         if proposal.state == "advanced":
             disclosure_actions.reopen_deliberation(officer, proposal, now)
-        joins_simplified, has_new_text = self._becomes_simplified(price), self._is_estimate_by_staff()
+        joins_simplified = self._becomes_simplified(price)
+        has_new_text = self._is_estimate_by_staff()
         if has_new_text:
             text = proposal_queries.version(proposal.id, proposal.version).words
             add_version(proposal, replace(text, estimate=price), officer.id, now)
-        proposal.screened_price, proposal.simplified = price, proposal.simplified or joins_simplified
+        proposal.screened_price = price
+        proposal.simplified = proposal.simplified or joins_simplified
         if proposal.simplified or earlier:
             for kind in ("legality", "feasibility"):
                 if has_new_text if kind in earlier else joins_simplified:

@@ -115,7 +115,8 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Parsed
         if refused.refusal.code != "no_column" or refused.facts.get("known", 0) > 1 or told:
             raise  # headings are present but one is missing
         parsed = _parse_without_headings(book)
-    rows, faults = [], list(parsed.faults)
+    rows = []
+    faults = list(parsed.faults)
     for row in parsed.rows:
         cells = row.cells
         item = Item(cells["item"], cells["unit"], cells["quantity"], cells["unit_price"])

@@ -70,7 +70,8 @@ def assess_screened(
     if price is None or not feasible:
         price = proposal.estimate
     ruleset = proposal_queries.cycle_of(proposal).pack
-    proposal.simplified, proposal.screened_price = ruleset.is_small(price), price
+    proposal.simplified = ruleset.is_small(price)
+    proposal.screened_price = price
     slips.check_amount(proposal.code, price, proposal.estimate, slips.ESTIMATE)
     if not proposal.simplified and ruleset.procedure == "simplified":
         estimates = (

@@ -175,12 +175,15 @@ def quotation(code: str) -> Any:
 @allow("deliberation.quotation")
 def quotation_post(code: str) -> Any:
     """Record a commissioned quotation when the opinions are overdue (P7)."""
-    form, proposal = QuotationForm(), proposal_queries.by_code(code)
+    form = QuotationForm()
+    proposal = proposal_queries.by_code(code)
 
     def record_quotation(at: datetime) -> None:
         """Record the commissioned quotation, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
-        quoted_by, items, text = form.who.data, form.items.items, form.text.data or ""
+        quoted_by = form.who.data
+        items = form.items.items
+        text = form.text.data or ""
         actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
 
     return handle_form(

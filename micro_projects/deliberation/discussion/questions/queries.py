@@ -92,7 +92,8 @@ def of_cycle(
 @cache
 def _select_questions() -> Select[*tuple[Any, ...]]:
     """Build the base query for questions, with proposal, asker's name, answer and answerer's name."""
-    asker, answerer = aliased(Person), aliased(Person)
+    asker = aliased(Person)
+    answerer = aliased(Person)
     return (
         select(Question, Proposal, asker.public_name, Answer, answerer.public_name)
         .join(Proposal, Proposal.id == Question.proposal_id)

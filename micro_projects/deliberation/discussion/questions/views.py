@@ -51,7 +51,8 @@ def answer(token: str) -> Any:
 @allow("deliberation.answer")
 def answer_post(token: str) -> Any:
     """Submit the public answer to a question."""
-    form, (question, proposal) = AnswerForm(), queries.question(token)
+    form = AnswerForm()
+    (question, proposal) = queries.question(token)
     return handle_form(
         form,
         lambda at: actions.answer(get_actor(), question, proposal, form.text.data, at),
@@ -84,7 +85,8 @@ def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
 @allow("deliberation.read")
 def questions(place: str, year: Slug) -> Any:
     """Show a cycle's unanswered questions, or all of them with ``?show=all``."""
-    actor, cycle = get_actor_or_none(), cycle_queries.cycle(place, year)
+    actor = get_actor_or_none()
+    cycle = cycle_queries.cycle(place, year)
     everything = request.args.get("show") == "all"
     viewer = actor.person_id if actor else None
     rows = queries.of_cycle(cycle.id, paging.after_id(), paging.SIZE + 1, viewer, unanswered=not everything)

@@ -78,10 +78,8 @@ def _select_of_proposal(
     proposal_id: int, after: int, *, newest: bool, limit: int
 ) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
     """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
-    leader, findings = (
-        _mask_if_redacted(SiteVisit.leader, "person-"),
-        _mask_if_redacted(VisitReport.found, "said-"),
-    )
+    leader = _mask_if_redacted(SiteVisit.leader, "person-")
+    findings = _mask_if_redacted(VisitReport.found, "said-")
     query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, findings).join(
         Person, Person.id == SiteVisit.by_id
     )

@@ -14,7 +14,11 @@ MOST_NAMED = 40
 PLANNERS = frozenset({"worker", "officer", "moderator"})
 """Roles that may plan a visit, in addition to the proposal's author."""
 
-COMING, OWED, OVERDUE, REPORTED, CANCELLED = "coming", "owed", "overdue", "reported", "cancelled"
+COMING = "coming"
+OWED = "owed"
+OVERDUE = "overdue"
+REPORTED = "reported"
+CANCELLED = "cancelled"
 STATES = {
     COMING: (N_("可以报名同去"), "running"),
     OWED: (N_("时间已过，等踏勘情况"), "waiting"),

@@ -44,7 +44,8 @@ def _build_visits_url(code: str) -> str:
 @allow("deliberation.read")
 def visits(code: str) -> Any:
     """Show a proposal's site visits, with their participants and findings."""
-    actor, proposal_page = get_actor_or_none(), proposal_page_queries.load_proposal_page(code)
+    actor = get_actor_or_none()
+    proposal_page = proposal_page_queries.load_proposal_page(code)
     proposal = proposal_page.proposal
     require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
     rows = queries.of_proposal(proposal.id, paging.after_id(), paging.SIZE + 1)
@@ -75,7 +76,8 @@ def new_visit(code: str) -> Any:
 @allow("deliberation.plan_visit")
 def plan_visit(code: str) -> Any:
     """Announce a site visit from the submitted form."""
-    form, proposal = PlanForm(), proposal_queries.by_code(code)
+    form = PlanForm()
+    proposal = proposal_queries.by_code(code)
 
     def save_plan(at: datetime) -> None:
         """Plan the site visit described in the form."""
@@ -117,7 +119,8 @@ def joining_visit(token: str) -> Any:
 @allow("deliberation.join_visit")
 def join_visit(token: str) -> Any:
     """Sign the current user, or a resident assisted by a community worker, up for a site visit."""
-    (visit, proposal), form = queries.visit(token), JoinForm()
+    (visit, proposal) = queries.visit(token)
+    form = JoinForm()
     if "resident" not in request.form:  # the list's button signs up the current user
         with begin_write() as at:
             actions.join(get_actor(), visit, proposal, at)

@@ -52,7 +52,8 @@ def quote_comment(
     require(comment.proposal_id == proposal.id, rules.NO_COMMENT)
     require(comment.id not in moderation_queries.hidden("comment", [comment.id]), rules.HIDDEN)
     require(not queries.on_card([comment.id]), rules.ON_CARD)
-    words, comment_text = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
+    words = clean_line(words)
+    comment_text = clean_line(comment_queries.newest_text(comment.id).text)
     require(words in comment_text, rules.NOT_IN_COMMENT)
     if comment.author_id != by.person_id:  # it is published under another person's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
@@ -144,13 +145,16 @@ def _update_ranking(proposal: Proposal, changed: Argument) -> None:
     """Recompute and store the ranking of a proposal's arguments after `changed` was added or rated."""
     grouping = queries.groups(proposal.id, proposal.place_id)
     marks = queries.marks(proposal.id, grouping)
-    total, ranks = queries.total(changed), queries.ranks(proposal.id)
+    total = queries.total(changed)
+    ranks = queries.ranks(proposal.id)
     if changed.id not in ranks:
         ranks[changed.id] = ArgumentRank(argument_id=changed.id)
         db.session.add(ranks[changed.id])
-    ranks[changed.id].agree, ranks[changed.id].disagree = total.right, total.wrong
+    ranks[changed.id].agree = total.right
+    ranks[changed.id].disagree = total.wrong
     for position, argument_id in enumerate(bridging.order(marks), 1):
-        ranks[argument_id].place, ranks[argument_id].basis = position, grouping.basis
+        ranks[argument_id].place = position
+        ranks[argument_id].basis = grouping.basis
     db.session.flush()
 
 

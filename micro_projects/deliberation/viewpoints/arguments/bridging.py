@@ -12,7 +12,8 @@ from fractions import Fraction
 from math import prod
 
 Side = str
-FOR, AGAINST = "for", "against"
+FOR = "for"
+AGAINST = "against"
 SHOWN = 3
 """Maximum arguments shown on each side; the rest are collapsed."""
 

@@ -211,7 +211,8 @@ def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]
 
     Raters without a group count as undecided when grouping by stance, and are otherwise ignored.
     """
-    default_group, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
+    default_group = "undecided" if grouped.basis == "stance" else None
+    order = sorted(grouped.all, key=str)
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def count_by_group(entries: str | None) -> Counter[object]:

@@ -65,7 +65,8 @@ def write(code: str) -> Any:
 
 def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
-    actor, sheet = get_actor_or_none(), proposal_page_queries.load_proposal_page(code)
+    actor = get_actor_or_none()
+    sheet = proposal_page_queries.load_proposal_page(code)
     proposal = sheet.proposal
     require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
     entry = actor.roll_entry(proposal.place_id) if actor else None
@@ -139,7 +140,8 @@ def pick(code: str, token: str) -> Any:
 
 def _render_quote_form(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
     """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
-    sheet, actor = proposal_page_queries.load_proposal_page(code), get_actor()
+    sheet = proposal_page_queries.load_proposal_page(code)
+    actor = get_actor()
     proposal = sheet.proposal
     comment = comment_queries.by_token(token, proposal.id)
     is_moderator = actor.holds(frozenset({"moderator"}), proposal.path)

@@ -43,7 +43,8 @@ def picture(sizes: Sequence[int]) -> Picture:
     space = WIDTH - GAP * (len(sizes) - 1)
     scale = min(space / (2 * sum(roots)), TALLEST / (2 * max(roots))) if roots else 0.0
     width = sum(2 * root * scale for root in roots) + GAP * max(0, len(sizes) - 1)
-    left, circles = (WIDTH - width) / 2, []
+    left = (WIDTH - width) / 2
+    circles = []
     for name, size, root in zip(NAMES, sizes, roots, strict=False):
         radius = root * scale
         circles.append(Circle(name, size, round(left + radius, 1), round(radius, 1)))

@@ -18,7 +18,8 @@ if TYPE_CHECKING:  # import NumPy only when groups are needed
     from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
 
 Counts: TypeAlias = "NDArray[np.int64]"
-AGREED, DISAGREED = 0, 1
+AGREED = 0
+DISAGREED = 1
 SURE = 1.2816
 """Critical z value of a one-sided test at 90%."""
 MOST_SHOWN = 5
@@ -75,7 +76,8 @@ def more_than_half(n: int, answers: int) -> float:
 
 def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) -> float:
     """Return the pooled two-proportion z-score for a group's share exceeding the others', with add-one smoothing."""
-    group_total, other_total = answers + 1, other_answers + 1
+    group_total = answers + 1
+    other_total = other_answers + 1
     pooled = (n + 1 + other_n + 1) / (group_total + other_total)
     if pooled >= 1:
         return 0.0
@@ -113,13 +115,16 @@ def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement
     If none is statistically significant, return the best candidate, if any.
     """
     others = table.sum(axis=0) - table[group]
-    significant, best = [], None
+    significant = []
+    best = None
     for statement in range(table.shape[1]):
-        answered, elsewhere = int(table[group, statement].sum()), int(others[statement].sum())
+        answered = int(table[group, statement].sum())
+        elsewhere = int(others[statement].sum())
         if not answered:
             continue
         for side in (AGREED, DISAGREED):
-            group_count, other_count = int(table[group, statement, side]), int(others[statement, side])
+            group_count = int(table[group, statement, side])
+            other_count = int(others[statement, side])
             majority_z = more_than_half(group_count, answered)
             difference_z = more_than_elsewhere(group_count, answered, other_count, elsewhere)
             ratio = share(group_count, answered) / share(other_count, elsewhere)

@@ -14,7 +14,10 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-AGREE, PASS, DISAGREE, MISSING = 1, 0, -1, 2
+AGREE = 1
+PASS = 0
+DISAGREE = -1
+MISSING = 2
 ENOUGH = 7
 """Answers a participant needs in order to be grouped; all statements if there are fewer."""
 MOST_GROUPS = 5
@@ -67,7 +70,8 @@ def impute_missing(matrix: Matrix) -> Points:
     """
     answered = matrix != MISSING
     answered_columns = answered.any(axis=0)
-    values, present = matrix[:, answered_columns].astype(np.float64), answered[:, answered_columns]
+    values = matrix[:, answered_columns].astype(np.float64)
+    present = answered[:, answered_columns]
     sums = np.where(present, values, 0.0).sum(axis=0)
     return np.where(present, values, sums / present.sum(axis=0))
 
@@ -105,7 +109,8 @@ def k_means(points: Points, k: int) -> Labels:
     for centres in _generate_initial_centres(points, k):
         labels, spread = _run_k_means(points, centres)
         if spread < least * (1 - 1e-9):
-            best, least = labels, spread
+            best = labels
+            least = spread
     assert best is not None
     return best
 
@@ -170,7 +175,8 @@ def silhouettes(points: Points, labellings: list[Labels]) -> list[float]:
 
 def _compute_silhouette(sums: Points, labels: Labels) -> float:
     """Return the mean silhouette score, given each point's summed distances to each cluster."""
-    sizes, rows = np.bincount(labels, minlength=sums.shape[1]), np.arange(len(labels))
+    sizes = np.bincount(labels, minlength=sums.shape[1])
+    rows = np.arange(len(labels))
     alone = sizes[labels] == 1
     within = sums[rows, labels] / np.maximum(sizes[labels] - 1, 1)
     others = np.where(sizes > 0, sums / np.maximum(sizes, 1), np.inf)

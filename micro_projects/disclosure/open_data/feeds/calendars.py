@@ -70,7 +70,8 @@ def _build_notice_event(data: Dataset, disclosure: Disclosure) -> Lines:
     ends = notice_rows.ends_at(data, disclosure)
     if not ends:
         return
-    code, later = disclosure.facts["notice"], notice_rows.extensions_and_releases(data, disclosure)
+    code = disclosure.facts["notice"]
+    later = notice_rows.extensions_and_releases(data, disclosure)
     yield "UID", _build_uid(data, code)
     yield "DTSTAMP", _format_utc(later[-1].at if later else disclosure.at)
     yield "CREATED", _format_utc(disclosure.at)
@@ -170,12 +171,14 @@ def _fold_lines(lines: Sequence[tuple[str, str]]) -> bytes:
     """Encode (name, value) pairs as iCalendar lines, folded at `OCTETS` bytes."""
     out = bytearray()
     for name, value in lines:
-        remaining, space = f"{name}:{value}".encode(), OCTETS
+        remaining = f"{name}:{value}".encode()
+        space = OCTETS
         while len(remaining) > space:
             cut = space
             while remaining[cut] & 0xC0 == 0x80:  # do not split a UTF-8 character
                 cut -= 1
             out += remaining[:cut] + b"\r\n "
-            remaining, space = remaining[cut:], OCTETS - 1
+            remaining = remaining[cut:]
+            space = OCTETS - 1
         out += remaining + b"\r\n"
     return bytes(out)

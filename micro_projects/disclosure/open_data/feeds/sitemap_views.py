@@ -44,7 +44,8 @@ def sitemap_part(name: str) -> Any:
     if name == "pages":
         return _build_xml_response("urlset", "url", _list_general_urls())
     kind, _dash, part_text = name.rpartition("-")
-    part, part_counts = parse_integer(part_text), sitemap_queries.parts()
+    part = parse_integer(part_text)
+    part_counts = sitemap_queries.parts()
     require(part is not None and part < part_counts.get(kind, 0), NO_FILE)
     assert part is not None
     return _build_xml_response("urlset", "url", _list_part_urls(kind, part))

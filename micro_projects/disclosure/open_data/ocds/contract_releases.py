@@ -99,7 +99,8 @@ def _build_milestone_met_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
     """Return the OCDS release that marks a milestone as met, or None if it is unknown."""
-    contract, number = history.contract, entry.facts.get("milestone")
+    contract = history.contract
+    number = entry.facts.get("milestone")
     if contract is None or number is None:
         return None
     met = {
@@ -115,7 +116,8 @@ def _build_milestone_rejected_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
     """Return the OCDS release that marks a rejected milestone as not met, or None if it is unknown."""
-    contract, number = history.contract, entry.facts.get("milestone")
+    contract = history.contract
+    number = entry.facts.get("milestone")
     if contract is None or number is None:
         return None
     missed = {"id": str(number), "status": "notMet", "dateModified": instant(entry.at)}

@@ -59,7 +59,8 @@ def projects(data: Dataset) -> bytes | None:
 
 def _build_project(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS object for one project."""
-    text, scope = data.texts.get(history.code, {}), data.where
+    text = data.texts.get(history.code, {})
+    scope = data.where
     assert history.approved is not None
     budget: Json = {"approvalDate": instant(history.approved.at)}
     if history.approved_fen is not None:
@@ -180,7 +181,8 @@ def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
 
 def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
-    contract, nature = history.contract, NATURE.get(history.kind)
+    contract = history.contract
+    nature = NATURE.get(history.kind)
     summary = {
         "ocid": building_blocks.ocid(history.code),
         "externalReference": contract.seen.facts["number"] if contract else None,
@@ -241,10 +243,14 @@ def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
 
 def _build_modifications(contract: Contract) -> list[Json]:
     """Return a contract's changes as OC4IDS modifications, with old and new values and end dates."""
-    modifications, value, days = [], contract.signed_fen, 0
+    modifications = []
+    value = contract.signed_fen
+    days = 0
     for change in contract.changes:
-        old_value, old_end = value, contract.last_day(days)
-        value, days = value + change.fen, days + change.days
+        old_value = value
+        old_end = contract.last_day(days)
+        value = value + change.fen
+        days = days + change.days
         kinds = (("value", change.fen), ("duration", change.days), ("scope", change.scope))
         modification = {
             "id": change.id,
@@ -264,7 +270,8 @@ def _build_modifications(contract: Contract) -> list[Json]:
 
 def _build_milestone(history: ProjectHistory, milestone: Milestone) -> Json:
     """Return a contract milestone as an OC4IDS object."""
-    plan, verified = milestone.plan, milestone.verified
+    plan = milestone.plan
+    verified = milestone.verified
     return _drop_empty_values(
         {
             "id": str(milestone.number),

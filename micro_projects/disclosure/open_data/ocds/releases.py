@@ -25,7 +25,8 @@ def of_project(data: Dataset, code: str) -> list[Json]:
 
 def _build_project_releases(data: Dataset, code: str) -> list[Json]:
     """Replay a project's log entries and return the OCDS (open contracting) releases that they produce."""
-    history, releases = data.born(code), []
+    history = data.born(code)
+    releases = []
     roles: dict[str, list[str]] = {}
     for entry in data.lives[code].seen:
         history.take(entry)
@@ -99,7 +100,8 @@ def _build_import_release(scope: DatasetScope, history: ProjectHistory, entry: D
 
 def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
-    invitation, facts = history.invitations[-1], entry.facts
+    invitation = history.invitations[-1]
+    facts = entry.facts
     if "opens_at" not in facts:
         return None
     single = facts.get("method") == "single"

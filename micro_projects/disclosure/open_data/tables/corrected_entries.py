@@ -31,7 +31,8 @@ def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[
 
 
 def _is_corrected_by(entry: Disclosure, correction: Disclosure) -> bool:
-    kind, code = correction.facts["corrected_record"], correction.facts["code"]
+    kind = correction.facts["corrected_record"]
+    code = correction.facts["code"]
     if kind == "contract":
         return entry.kind in ("money.contract", "money.opening") and entry.about == code
     if entry.facts.get("notice") != code:

@@ -130,7 +130,8 @@ class Dataset:
         """Return an empty history for a project, with the title, kind and location from its proposal."""
         text = self.texts.get(code, {})
         title = self.corrected_titles.get(code, text.get("title") or self._titles.get(code, ""))
-        kind, location = text.get("kind", ""), text.get("location", "")
+        kind = text.get("kind", "")
+        location = text.get("location", "")
         return ProjectHistory(
             code,
             title,

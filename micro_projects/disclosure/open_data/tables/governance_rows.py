@@ -84,7 +84,8 @@ def rounds(data: Dataset) -> Iterator[Row]:
     for entry in data.of("round.frozen"):
         if data.only:
             continue
-        code, facts = entry.about, entry.facts
+        code = entry.about
+        facts = entry.facts
         round_entries = {
             event.kind: event for event in data.told if event.about == code and event.about_kind == "round"
         }
@@ -220,7 +221,8 @@ def findings(data: Dataset) -> Iterator[Row]:
             }
             if entry.kind == "finding.raised":
                 row |= {"severity": entry.facts.get("severity"), "raised_at": instant(entry.at)}
-                history, fen = data.lives.get(entry.about), entry.facts.get("fen")
+                history = data.lives.get(entry.about)
+                fen = entry.facts.get("fen")
                 recovered = history.sum_recovered(code) if history else 0
                 row |= {
                     "addressees": " ".join(entry.facts.get("addressees", ())),

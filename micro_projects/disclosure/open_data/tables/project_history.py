@@ -168,7 +168,8 @@ def _apply_import(history: ProjectHistory, entry: Disclosure) -> None:
     """Start the history of a project that began elsewhere. Earlier payments count as paid but are no transactions."""
     _apply_funding(history, entry)
     for line in entry.facts.get("imported", ()):
-        history.kind, history.paid_before_fen = line["ledger_kind"], line.get("paid", 0)
+        history.kind = line["ledger_kind"]
+        history.paid_before_fen = line.get("paid", 0)
         history.approved_fen = max(line["budget"], line.get("contracted", 0))
     if "amount" in entry.facts:
         _apply_contract(history, entry)
@@ -183,7 +184,8 @@ def _apply_contribution(history: ProjectHistory, entry: Disclosure) -> None:
     """Add a payment by a partner or residents to the project's contributions."""
     facts = entry.facts
     if "number" in facts:
-        number, name = facts["number"], facts.get("name", "")
+        number = facts["number"]
+        name = facts.get("name", "")
         contribution = history.contributions.setdefault(number, Contribution(number, name))
         contribution.fen += _sum_postings(entry, to="committed")
 
@@ -215,7 +217,9 @@ def _apply_award(history: ProjectHistory, entry: Disclosure) -> None:
     contractor = dict(entry.facts["contractor"])
     corrected = history.award  # an upheld factual objection reposts the same award
     if corrected is not None:
-        corrected.seen, corrected.fen, corrected.firm = entry, entry.facts["fen"], contractor
+        corrected.seen = entry
+        corrected.fen = entry.facts["fen"]
+        corrected.firm = contractor
         corrected.corrected = True
     else:
         number = len(history.awards) + 1
@@ -283,8 +287,10 @@ def _find_named_contract(history: ProjectHistory, entry: Disclosure) -> Contract
 
 def _apply_payment(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a payment and its transaction, working out which contract and company it belongs to."""
-    paid, withheld = _sum_postings(entry, to="paid"), _sum_postings(entry, to="retention")
-    issuer, contract = entry.facts.get("invoice", {}).get("issuer"), history.contract
+    paid = _sum_postings(entry, to="paid")
+    withheld = _sum_postings(entry, to="retention")
+    issuer = entry.facts.get("invoice", {}).get("issuer")
+    contract = history.contract
     if "contract" in entry.facts:
         contract = _find_named_contract(history, entry)
     elif (
@@ -392,7 +398,8 @@ def _apply_effective_variation(history: ProjectHistory, entry: Disclosure) -> No
     """Apply a variation that took effect to the running contract, or to the budget if there is none."""
     variation = _find_variation(history, entry)
     if variation is not None:
-        variation.state, variation.effective = "effective", entry
+        variation.state = "effective"
+        variation.effective = entry
     fen, days, scope = (entry.facts.get(name, 0) for name in ("fen", "days", "scope"))
     if history.running is None:
         history.added_fen += fen
@@ -452,7 +459,8 @@ def _apply_stage_change(history: ProjectHistory, entry: Disclosure) -> None:
 
 def _apply_settlement(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the final account and the advances still owed, and end the contract."""
-    history.settlement, history.owed_back_fen = entry, old_advances.owed_back(history)
+    history.settlement = entry
+    history.owed_back_fen = old_advances.owed_back(history)
     _end_contract(history, entry)
 
 

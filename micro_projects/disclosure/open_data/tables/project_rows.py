@@ -172,7 +172,8 @@ def payments(data: Dataset) -> Iterator[Row]:
     """Yield one table row per payment in order, followed by the project's repayments."""
     for history in _list_funded_histories(data):
         for payment in history.payments:
-            facts, contract = payment.seen.facts, payment.contract
+            facts = payment.seen.facts
+            contract = payment.contract
             invoice = facts.get("invoice") or {}
             standing = yuan(0 if payment.reversed else payment.paid) if "postings" in facts else None
             yield {
@@ -209,7 +210,8 @@ def payments(data: Dataset) -> Iterator[Row]:
 def _build_repayment_rows(history: ProjectHistory) -> Iterator[Row]:
     """Yield recoveries and repaid advances. They leave `stands_cny` alone, as its readers subtract them."""
     for transaction, reversal in history.list_repayments():
-        entry, contract = transaction.seen, transaction.contract
+        entry = transaction.seen
+        contract = transaction.contract
         standing = yuan(0 if reversal else transaction.fen)
         yield {
             "project": history.code,

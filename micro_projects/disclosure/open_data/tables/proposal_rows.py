@@ -223,7 +223,8 @@ def _build_opinion_columns(entry: Disclosure) -> Row:
     """Return the price or feasibility columns of a proposal's open data row from a log entry with an expert
     opinion. A commissioned quotation also implies feasibility.
     """
-    kind, explanation = entry.facts.get("kind"), entry.facts.get("explanation")
+    kind = entry.facts.get("kind")
+    explanation = entry.facts.get("explanation")
     if kind == "price":
         quoted: Row = {"feasible": True} if entry.facts.get("capacity") == "quoted" else {}
         return {"price_cny": yuan(entry.facts.get("price")), **quoted}

@@ -54,7 +54,8 @@ def list_receipts(data: Dataset) -> Iterator[dict[str, Any]]:
 
 def _describe_purchase(receipt: Mapping[str, Any]) -> dict[str, Any]:
     """Return the seller and what was bought, leaving out whichever may name an individual."""
-    seller, title = receipt.get("seller") or "", receipt.get("title") or ""
+    seller = receipt.get("seller") or ""
+    title = receipt.get("title") or ""
     named = is_business(seller)
     is_personal = _PERSON.search(title) or (not named and seller[:1] in title)
     return {"seller": seller if named else None, "title": None if is_personal else title}

@@ -106,11 +106,13 @@ def _store_payee_account(
     Re-entering the confirmed account only cancels the pending change. Raises `Refused` for an invalid number or an
     unchanged account.
     """
-    number, bank_code = rules.digits(details.number), rules.digits(details.bank_code)
+    number = rules.digits(details.number)
+    bank_code = rules.digits(details.bank_code)
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
     wrapped = require_found(people_queries.key_of(by.id), refusals.NO_FIRM)
-    pending, identical = live_accounts.get("entered"), _find_identical_account(live_accounts, holder, details)
+    pending = live_accounts.get("entered")
+    identical = _find_identical_account(live_accounts, holder, details)
     require(identical is None or (pending is not None and identical is not pending), refusals.SAME_ACCOUNT)
     if pending is not None:
         apply_transition(pending, PAYEE_ACCOUNT, "replace", by=by, at=now)
@@ -174,7 +176,9 @@ def confirm_account(
     live_accounts = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
     if (previous := live_accounts.get("confirmed")) is not None:
         apply_transition(previous, PAYEE_ACCOUNT, "replace", by=by, at=now)
-    account.checked_by, account.checked_at, account.called = by.id, now, called
+    account.checked_by = by.id
+    account.checked_at = now
+    account.called = called
     apply_transition(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
     sentence = notifications.CONFIRMED if account.contractor_id else notifications.CONFIRMED_REFUND
     _notify_verification_result(
@@ -188,7 +192,9 @@ def refuse_account(
     """Reject a payee account that failed the call-back and send a notification with the reason."""
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(reason.strip(), refusals.REASON_NEEDED)
-    account.checked_by, account.checked_at, account.reason = by.id, now, reason
+    account.checked_by = by.id
+    account.checked_at = now
+    account.reason = reason
     apply_transition(account, PAYEE_ACCOUNT, "refuse", by=by, at=now)
     sentence = notifications.REFUSED if account.contractor_id else notifications.REFUSED_REFUND
     _notify_verification_result(

@@ -9,8 +9,11 @@ from dataclasses import asdict, dataclass
 from micro_projects.community.people import queries as people_queries
 from micro_projects.execution.bank.rules import digits, plain_name
 
-PAYEE, OWN, LINE, RULE = "payee_account", "paying_account", "bank_line", "bank_rule"
-"""Context labels that bind each ciphertext to its purpose."""
+# Context labels that bind each ciphertext to its purpose.
+PAYEE = "payee_account"
+OWN = "paying_account"
+LINE = "bank_line"
+RULE = "bank_rule"
 
 
 @dataclass(frozen=True, slots=True)

@@ -72,7 +72,8 @@ def check_refund_account(code: str, number: int) -> Any:
         return render_template(
             "execution/bank/accounts/check_refund_account.html", pending_account=None, **context
         )
-    account, form = require_found(pending, refusals.NOT_WAITING), ContributorCallBackForm()
+    account = require_found(pending, refusals.NOT_WAITING)
+    form = ContributorCallBackForm()
     return handle_bank_form(
         "execution/bank/accounts/check_refund_account.html",
         form,

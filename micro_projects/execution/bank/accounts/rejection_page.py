@@ -25,7 +25,8 @@ def refuse(
 
     Raises `Refused` if none is pending or another account was entered after the form was shown.
     """
-    account, form = require_found(waiting, refusals.NOT_WAITING), Reason()
+    account = require_found(waiting, refusals.NOT_WAITING)
+    form = Reason()
     account_version = f"{account.tail} {account.entered_at.isoformat()}"
     require(
         request.form.get("meant", account_version) == account_version,

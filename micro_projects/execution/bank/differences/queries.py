@@ -71,7 +71,8 @@ def _list_unposted_lines(cycle: Cycle, since: datetime, until: datetime | None) 
     A line that may correspond to a cancelled posting remains a difference however finance explained it. Returned
     money is listed with an equal outgoing amount.
     """
-    first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
+    first = since.astimezone(ZONE).date()
+    end = until.astimezone(ZONE).date() if until else None
     statement = _select_unposted_lines(
         cycle.id, people_queries.list_ancestor_paths(cycle.path), first, end, ended=until is not None
     )
@@ -165,7 +166,8 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
         if closed_on and last < closed_on and closed_on >= gaps_since:
             gaps.append(last)
     all_periods = [period for periods in periods_by_account.values() for period in periods]
-    since, until = min(period.since for period in all_periods), max(period.until for period in all_periods)
+    since = min(period.since for period in all_periods)
+    until = max(period.until for period in all_periods)
     return Coverage(since, until, min(gaps, default=None))
 
 

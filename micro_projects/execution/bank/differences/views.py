@@ -37,7 +37,8 @@ MOST = 50
 @allow("bank.read")
 def differences(place: str, year: Slug) -> Any:
     """Show the public comparison of a cycle's ledger with the bank statements."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     comparison = queries.comparison(cycle)
     late = comparison.late(now().astimezone(ZONE).date())
     amounts = comparison.list_differences(late)

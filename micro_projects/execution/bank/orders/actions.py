@@ -151,7 +151,8 @@ def not_paid(
         order.reason = reason
         apply_transition(order, ORDER, "turn_down", by=by, at=now)
     for line in lines:
-        line.ordered.dropped_at, line.ordered.unpaid = now, reason
+        line.ordered.dropped_at = now
+        line.ordered.unpaid = reason
     db.session.flush()
     ref = Subject(ORDER.kind, order.id)
     audit_trail.write_audit_entry(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])

@@ -150,17 +150,17 @@ def _load_attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
             projects[code] = project_id
         if received_at is not None:
             received_codes.add(code)
-    contractor_names, attempts = ledger_queries.load_contractor_indexes(set(projects.values())), []
+    contractor_names = ledger_queries.load_contractor_indexes(set(projects.values()))
+    attempts = []
     for code, rows in orders_by_code.items():
-        (first, oldest, _), (last, newest, _) = rows[0], rows[-1]
+        (first, oldest, _) = rows[0]
+        (last, newest, _) = rows[-1]
         if first.dropped_at is None:
             continue
         handed_on = newest.state_since.astimezone(ZONE).date() if newest.state == "sent" else None
         due_on = None if last.dropped_at else double_payment_rules.due_on(handed_on)
-        since, totals = (
-            oldest.made_at.astimezone(ZONE).date(),
-            {name: attempt_order.total for _, attempt_order, name in rows},
-        )
+        since = oldest.made_at.astimezone(ZONE).date()
+        totals = {name: attempt_order.total for _, attempt_order, name in rows}
         names = contractor_names.get(projects.get(code, 0), frozenset())
         attempts.append(
             Attempts(
@@ -215,7 +215,8 @@ def _to_booked_lines(rows: Sequence[tuple[BankLine, BankMatch | None, int | None
             paid[line].add(payment)
     booked_lines = []
     for line, payment_ids in paid.items():
-        match, comparable = active_matches.get(line), statement_queries.to_matchable(line)
+        match = active_matches.get(line)
+        comparable = statement_queries.to_matchable(line)
         if match is None or match.said == "bank_error":
             booked_lines.append(BookedLine(comparable, match is not None, None))
         elif match.sent_back:

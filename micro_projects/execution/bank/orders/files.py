@@ -94,7 +94,8 @@ def as_xml(order: Order) -> bytes:
     """Return the order as pain.001 XML. Batch booking is off so that each transfer gets its own statement line."""
     document = ET.Element("Document", xmlns=NAMESPACE)
     root = ET.SubElement(document, "CstmrCdtTrfInitn")
-    count, total = str(len(order.transfers)), order.total.plain()
+    count = str(len(order.transfers))
+    total = order.total.plain()
     header = ET.SubElement(root, "GrpHdr")
     _append_element(header, "MsgId", order.code)
     _append_element(header, "CreDtTm", order.made_at.isoformat(timespec="seconds"))

@@ -84,9 +84,11 @@ def _select_bank_status(payment_id: int) -> Executable:
     """Build the query for a released payment's progress at the bank: amount, contractor, order state, booking date,
     payer, and any return, reversal, receipt or earlier failure.
     """
-    debit, reversal = aliased(LedgerAccount), aliased(Posting)
+    debit = aliased(LedgerAccount)
+    reversal = aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
-    match, matched_posting = aliased(BankMatch), aliased(Posting)
+    match = aliased(BankMatch)
+    matched_posting = aliased(Posting)
     other_match = (  # finance reconciled the line as something else
         select(match.id)
         .outerjoin(matched_posting, matched_posting.id == match.posting_id)
@@ -100,7 +102,8 @@ def _select_bank_status(payment_id: int) -> Executable:
     returned: Any = select(func.max(BankLine.booked_on)).where(
         BankLine.returned_id == PaymentRequest.id, ~other_match.exists()
     )
-    line, earlier = aliased(BankLine), aliased(OrderedPayment)
+    line = aliased(BankLine)
+    earlier = aliased(OrderedPayment)
     return (
         select(
             Posting.amount,
@@ -150,7 +153,8 @@ class RefundBankStatus(NamedTuple):
 
 def refund_bank_statuses(project_id: int) -> Sequence[RefundBankStatus]:
     """Return the bank status of each of a project's refunds, oldest first."""
-    debit, account = get_alias(LedgerAccount, "debit"), get_alias(PayeeAccount, "account")
+    debit = get_alias(LedgerAccount, "debit")
+    account = get_alias(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (

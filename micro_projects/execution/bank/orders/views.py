@@ -47,7 +47,8 @@ AT_ONCE = 12
 @allow("bank.look")
 def overview(place: str) -> Any:
     """Show an area's bank overview: outstanding work, payment orders and statements."""
-    area, by = get_permitted_place(place, "bank.look"), get_actor()
+    area = get_permitted_place(place, "bank.look")
+    by = get_actor()
     account = queries.account_over(area.path)
     has_own_account = account is not None and account[0].place_id == area.id
     unordered = (
@@ -140,7 +141,8 @@ def _format_payment_label(payment: UnorderedPayment) -> str:
 @allow("bank.look")
 def order(place: str, number: int) -> Any:
     """Show a payment order and its payments."""
-    area, by = get_permitted_place(place, "bank.look"), get_actor()
+    area = get_permitted_place(place, "bank.look")
+    by = get_actor()
     payment_order = queries.order(area.id, number)
     lines = queries.in_order(payment_order.id)
     waiting = lines if payment_order.state == "made" else []
@@ -202,11 +204,10 @@ def send_order(place: str, number: int) -> Any:
 @allow("bank.not_paid")
 def not_paid(place: str, number: int) -> Any:
     """Show or process the form for reporting payments of an order that the bank did not make."""
-    area, form = get_permitted_place(place, "bank.not_paid"), NotPaid()
-    payment_order, back_url = (
-        queries.order(area.id, number),
-        url_for("bank.order", place=place, number=number),
-    )
+    area = get_permitted_place(place, "bank.not_paid")
+    form = NotPaid()
+    payment_order = queries.order(area.id, number)
+    back_url = url_for("bank.order", place=place, number=number)
     open_lines = [line for line in queries.in_order(payment_order.id) if line.is_out and not line.is_shown]
     form.payments.choices = [
         SelectChoice(
@@ -236,11 +237,10 @@ def not_paid(place: str, number: int) -> Any:
 @allow("bank.call_off_order")
 def call_off(place: str, number: int) -> Any:
     """Show or process the form for cancelling an order that never reached the bank."""
-    area, form = get_permitted_place(place, "bank.call_off_order"), Reason()
-    payment_order, back_url = (
-        queries.order(area.id, number),
-        url_for("bank.order", place=place, number=number),
-    )
+    area = get_permitted_place(place, "bank.call_off_order")
+    form = Reason()
+    payment_order = queries.order(area.id, number)
+    back_url = url_for("bank.order", place=place, number=number)
     return handle_bank_form(
         "execution/bank/reason.html",
         form,

@@ -81,7 +81,8 @@ class BankTemplate:
             cells = _build_cells(order, transfer, number)
             for column, field in self.places.items():
                 cell = sheet.cell(below + number - 1, column + 1, cells[field])
-                cell.data_type, cell.number_format = "s", "@"
+                cell.data_type = "s"
+                cell.number_format = "@"
         return to_xlsx_bytes(book)
 
     def _made_free(self, sheet: Any) -> int:

@@ -52,10 +52,8 @@ def import_statement(
     permit(by, "bank.import_statement", place.id, place.path)
     inserted = write_lines(by, place, account, ready, now)
     for statement in inserted:
-        returned_payments, parent_ids = (
-            _identify_returned_payments(place, [*statement.sent_back.values()], now),
-            (statement.id, account.id),
-        )
+        returned_payments = _identify_returned_payments(place, [*statement.sent_back.values()], now)
+        parent_ids = (statement.id, account.id)
         rows = [
             _build_line_row(key, line, parent_ids, returned_payments.get(line["mark"]))
             for key, line in statement.sent_back.items()
@@ -151,9 +149,11 @@ def _insert_statements(
     db.session.add_all(statement for statement, _lines in statements)
     db.session.flush()
     keys = iter(bulk.reserve_ids(BankLine, sum(len(new_lines) for _stored, new_lines in statements)))
-    rows, inserted = [], []
+    rows = []
+    inserted = []
     for statement, new_lines in statements:
-        lines, parent_ids = list(zip(new_lines, keys, strict=False)), (statement.id, statement.account_id)
+        lines = list(zip(new_lines, keys, strict=False))
+        parent_ids = (statement.id, statement.account_id)
         rows += [_build_line_row(key, line, parent_ids, None) for line, key in lines if not line["sent_back"]]
         inserted.append(
             _InsertedStatement(

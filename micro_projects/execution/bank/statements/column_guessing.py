@@ -116,7 +116,9 @@ def _prove_by_balance(
             assignment = dict(zip(keys, indexes, strict=True))
             if not fixed.items() <= assignment.items():
                 continue
-            balance, first, last = fen[indexes[0]], fen[indexes[1]], fen[indexes[-1]]
+            balance = fen[indexes[0]]
+            first = fen[indexes[1]]
+            last = fen[indexes[-1]]
             if "amount" in assignment:
                 moves = [
                     _read_sign(mark) * abs(amount) or amount

@@ -343,7 +343,9 @@ def _apply_choices(
     noted = ((SKIPPED, sorted(index + 1 for index in skipped)), (READ_ANYWAY, hidden))
     notes = [Note(why, {"rows": format_rows(numbers)}) for why, numbers in noted if numbers]
     for key in sorted(header.choices.meanings.keys() & header.places.keys()):
-        position, meanings, used = header.places[key], header.choices.meanings[key], {}
+        position = header.places[key]
+        meanings = header.choices.meanings[key]
+        used = {}
         for _, row in rows:
             if position < len(row) and (typed := row[position]) in meanings:
                 row[position] = used[typed] = meanings[typed]

@@ -101,7 +101,8 @@ class _InvalidRow(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, why: str, typed: str = "") -> None:
         """Record an invalid row of a bank statement: `why` is the message, `typed` the offending cell text."""
         super().__init__(why)
-        self.why, self.typed = why, typed
+        self.why = why
+        self.typed = typed
 
 
 def read(
@@ -138,7 +139,8 @@ def _parse_table(
     surrounding_text = "\t".join([table.above, *("\t".join(row) for row in others)])
     currency = labels.find_foreign_currency(surrounding_text)
     require(not currency, FOREIGN, typed=currency[:40])
-    lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _lacks_direction(rows) else []
+    lines = []
+    faults = [Fault(rows[0].line, NO_WAY)] if _lacks_direction(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
     for row in rows:
         if _is_zero(row.cells):
@@ -201,7 +203,8 @@ def _read_as_before(
             row = rows[line.line]
             side = "payee" if line.amount < ZERO else "payer"
             name, number = _read_counterparty(row.cells, side, f"{side}_number", number_first=False)
-            balance, serial = line.balance if "balance" in places else None, row.cells.get("serial", "")
+            balance = line.balance if "balance" in places else None
+            serial = row.cells.get("serial", "")
             before.append(
                 StatementLine(
                     line.line, line.on, line.amount, balance, name, _clean_number(number), row.text, serial
@@ -280,7 +283,8 @@ def _build_statement(
 
     Raises `Refused` if that is impossible.
     """
-    first, last = lines[0], lines[-1]
+    first = lines[0]
+    last = lines[-1]
     if first.balance is not None and last.balance is not None:
         opening = opening if opening is not None else first.balance - first.amount
         closing = closing if closing is not None else last.balance
@@ -445,7 +449,8 @@ def _read_signed_amount(cells: Mapping[str, str]) -> Money:
     Raises `_InvalidRow` if it is missing, in both columns or has no direction.
     """
     if "out" in cells and "in" in cells:
-        out, in_ = _parse_amount(cells["out"]), _parse_amount(cells["in"])
+        out = _parse_amount(cells["out"])
+        in_ = _parse_amount(cells["in"])
         if out and in_:
             raise _InvalidRow(TWO_SUMS)
         if not out and not in_:

@@ -139,7 +139,8 @@ def _store_explanations(by: Actor, place: Place, explanations: Sequence[_Explana
         place.id, [explanation.line for explanation in explanations]
     )
     at = bulk.encode_instant(now)
-    matches, reviews = [], []
+    matches = []
+    reviews = []
     for line, ground, reason, rule in explanations:
         row = (line.id, ground, reason, rule.id if rule else None, at)
         if line.booked_on.replace(day=1) in review_months:
@@ -236,6 +237,7 @@ def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:
     """Deactivate a saved explanation rule. Lines it already explained stay explained."""
     permit(by, "bank.settle", place.id, place.path)
     require(rule.ended_at is None, refusals.RULE_ENDED)
-    rule.ended_at, rule.ended_by = now, by.id
+    rule.ended_at = now
+    rule.ended_by = by.id
     db.session.flush()
     audit_trail.write_audit_entry(by, "bank.end_rule", None, now, place=place.id, rule=rule.number)

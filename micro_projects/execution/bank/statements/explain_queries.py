@@ -74,7 +74,8 @@ def list_unrelated_lines(place: Place, *conditions: ColumnElement[bool]) -> list
     ]
     if not any(candidate.line.amount > ZERO for candidate in candidates):
         return candidates
-    refunds, reversed_income = _load_refunded_names(place.path), struck_sums(place.path)
+    refunds = _load_refunded_names(place.path)
+    reversed_income = struck_sums(place.path)
     return [
         candidate
         for candidate in candidates

@@ -35,11 +35,14 @@ def explain_lines(place: str) -> Any:
 
     The `look` button only searches.
     """
-    area, search_form, form = get_permitted_place(place, "bank.settle"), FindLinesForm(), ExplainTogether()
+    area = get_permitted_place(place, "bank.settle")
+    search_form = FindLinesForm()
+    form = ExplainTogether()
     candidates = explain_queries.list_unrelated_lines(area)
     if request.method != "POST":
         _prefill_search(search_form, candidates, request.args.get("like", ""))
-    counterparty, memo = search_form.who.data or "", search_form.words.data or ""
+    counterparty = search_form.who.data or ""
+    memo = search_form.words.data or ""
     matching = [
         candidate
         for candidate in candidates
@@ -58,7 +61,8 @@ def explain_lines(place: str) -> Any:
         """Record the selected bank lines as unrelated to projects, with the submitted reason, also saving a rule
         for similar lines if requested.
         """
-        keys, arguments = form.lines.data or [], (form.ground.data, form.reason.data or "", now, line_filter)
+        keys = form.lines.data or []
+        arguments = (form.ground.data, form.reason.data or "", now, line_filter)
         if form.remember.data:
             explain_actions.save_rule(get_actor(), area, keys, (counterparty, memo), *arguments)
         else:

@@ -67,8 +67,10 @@ def amount_at_bank() -> ColumnElement[Money]:
 
     A match that an older release made to the public share alone stands until it is undone.
     """
-    share, next_ = aliased(Posting), aliased(Posting)
-    match, line = aliased(BankMatch), aliased(BankLine)
+    share = aliased(Posting)
+    next_ = aliased(Posting)
+    match = aliased(BankMatch)
+    line = aliased(BankLine)
     of_another = exists().where(
         next_.subject_id == Posting.subject_id,
         next_.id > Posting.id,
@@ -103,7 +105,9 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
     Each row has the posting with its cycle, project, payment or refund, whether a bank line is matched to it and,
     last, whether the money goes out. A contributor's share of a repaid advance goes out as a refund.
     """
-    debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
+    debit = aliased(LedgerAccount)
+    credit = aliased(LedgerAccount)
+    cycle = aliased(SubjectRow)
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     refund = and_(PledgeMove.id == Posting.voucher_id, debit.kind == "contributed")
     crosses = debit.kind.in_(rules.OUTSIDE) != credit.kind.in_(rules.OUTSIDE)
@@ -217,15 +221,14 @@ def _build_movement(
     group: Sequence[BankPosting], contractor_indexes: Names, contributor_indexes: Names
 ) -> Movement:
     """Build one `Movement` from postings that the bank books as a single amount."""
-    first, code = group[0], ""
+    first = group[0]
+    code = ""
     payee_indexes = contractor_indexes.get(first.subject_id, frozenset())
     if first.payment:
         code = rules.payment_code(first.subject, first.payment)
     elif first.pledge_id:
-        code, payee_indexes = (
-            rules.refund_code(first.subject, first.number),
-            contributor_indexes.get(first.pledge_id, frozenset()),
-        )
+        code = rules.refund_code(first.subject, first.number)
+        payee_indexes = contributor_indexes.get(first.pledge_id, frozenset())
     return Movement(
         f"{first.cycle}:{first.number}",
         tuple(row.id for row in group),
@@ -305,10 +308,8 @@ def lump_sum_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = 
         orders.setdefault(rules.order_code(place, number), []).append(part)
     lump_sums = []
     for code, rows in orders.items():
-        rest, times = (
-            [movement for movement, at in rows if at is None],
-            sorted({at for _, at in rows if at}, reverse=True),
-        )
+        rest = [movement for movement, at in rows if at is None]
+        times = sorted({at for _, at in rows if at}, reverse=True)
         if sure and not rest:
             continue
         times = times[-1:] if sure else times
@@ -319,10 +320,8 @@ def lump_sum_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = 
             unmatched = [movement for movement in parts if movement is not None]
             if len(unmatched) == len(parts) > 1:
                 postings = tuple(posting for movement in unmatched for posting in movement.postings)
-                total, on = (
-                    Money.sum(movement.amount for movement in unmatched),
-                    max(movement.on for movement in unmatched),
-                )
+                total = Money.sum(movement.amount for movement in unmatched)
+                on = max(movement.on for movement in unmatched)
                 lump_sums.append(
                     Movement(code, postings, "order", total, on, code=code, parts=tuple(unmatched))
                 )

@@ -129,7 +129,8 @@ def prepare_lines(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Li
     names = people_queries.names(list(involved)) if clear and involved else {}
     result = []
     for row in rows:
-        matched, review = matches.get(row.line.id, []), reviews.get(row.line.id)
+        matched = matches.get(row.line.id, [])
+        review = reviews.get(row.line.id)
         display = _build_line_display(row, matched, open_movements, returns, clear)
         if review and review.decided_at is None:
             display = replace(

@@ -219,7 +219,9 @@ def _record_return(
     A line that paid a whole order as one sum keeps its other matches.
     """
     for match in matches:
-        match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
+        match.undone_at = now
+        match.undone_by = by.id
+        match.undone_reason = reason
         match.sent_back = outgoing.amount != -incoming.amount
     db.session.flush()
     for line in (incoming,) if statement_queries.matches([outgoing.id]) else (outgoing, incoming):
@@ -245,7 +247,8 @@ def _record_refund_return(
             return  # already ordered again and possibly in transit
         if order.state == "made":  # the bank evidently received it
             audit_trail.apply_transition(order, rules.ORDER, "send", by=by, at=now)
-        refund.ordered.dropped_at, refund.ordered.unpaid = now, reason
+        refund.ordered.dropped_at = now
+        refund.ordered.unpaid = reason
         db.session.flush()
     _notify_refund_returned(refund.pledge, refund.project, refund.title, line.amount, now)
 
@@ -272,7 +275,9 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
         TIED_TO_FIRM,
     )
     for match in matches:
-        match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
+        match.undone_at = now
+        match.undone_by = by.id
+        match.undone_reason = reason
     db.session.flush()
     audit_trail.write_audit_entry(by, "bank.undo_match", None, now, place=place.id, line=line.id)
     sending_actions.disclose_bank_changes(by, place.path, now)

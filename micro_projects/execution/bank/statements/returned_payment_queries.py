@@ -83,7 +83,8 @@ def _select_returnable_payments(path: str, amounts: Sequence[Money]) -> Executab
     """Build the query for released payments of these amounts in and below an area that the bank could return: not
     reversed, and not advances to be repaid in full.
     """
-    debit, reversal = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
+    debit = get_alias(LedgerAccount, "debit")
+    reversal = get_alias(Posting, "back")
     is_reclaimed = or_(
         exists().where(
             AdvanceOwed.contract_id == PaymentRequest.contract_id,
@@ -272,7 +273,8 @@ def is_manual_return() -> ColumnElement[bool]:
 
     It still holds once the line is matched to a reversal, which that decision may have enabled.
     """
-    return_match, active_match = get_alias(BankMatch, "called back"), get_alias(BankMatch, "instead")
+    return_match = get_alias(BankMatch, "called back")
+    active_match = get_alias(BankMatch, "instead")
     posting = get_alias(Posting, "instead of called back")
     reverses = (
         select(active_match.id)
@@ -344,7 +346,8 @@ def in_doubt(accounts: Collection[int]) -> set[int | None]:
 @built_once
 def _select_doubtful_refunds(accounts: Sequence[int]) -> Select[int | None]:
     """Build the query for refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
-    return_match, active_match = aliased(BankMatch), aliased(BankMatch)
+    return_match = aliased(BankMatch)
+    active_match = aliased(BankMatch)
     lines = select(BankLine.id).where(
         BankLine.account_id.in_(accounts),
         ~exists().where(active_match.line_id == BankLine.id, active_match.undone_at.is_(None)),
@@ -377,7 +380,8 @@ def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
 
     A line that paid a whole order as one sum is undone together with all its returns.
     """
-    first, is_active = said[0], BankMatch.undone_at.is_(None)
+    first = said[0]
+    is_active = BankMatch.undone_at.is_(None)
     line: int | None = first.line_id
     if first.sent_back:
         line = db.session.scalar(select(BankMatch.line_id).where(PART_BACK, BankMatch.undone_at == first.at))

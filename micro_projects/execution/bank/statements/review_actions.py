@@ -43,7 +43,9 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
     db.session.add_all(matches)
     db.session.flush()
     for review, match in zip(reviews, matches, strict=True):
-        review.decided_by, review.decided_at, review.match_id = by.id, now, match.id
+        review.decided_by = by.id
+        review.decided_at = now
+        review.match_id = match.id
     db.session.flush()
     audit_trail.write_audit_entry(
         by,
@@ -62,7 +64,9 @@ def reject_explanations(
     reviews = [item.review for item in _load_for_review(by, place, review_ids, now)]
     require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
     for review in reviews:
-        review.decided_by, review.decided_at, review.rejected_reason = by.id, now, reason
+        review.decided_by = by.id
+        review.decided_at = now
+        review.rejected_reason = reason
     db.session.flush()
     audit_trail.write_audit_entry(
         by, "bank.reject_explanation", None, now, place=place.id, lines=[review.line_id for review in reviews]

@@ -32,7 +32,8 @@ from micro_projects.web.transactions import begin_write
 @allow("bank.review")
 def review_explanations(place: str) -> Any:
     """Show or process the form for confirming or rejecting other people's explanations of bank lines."""
-    area, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
+    area = get_permitted_place(place, "bank.review")
+    form = ReviewExplanations()
 
     def decide_reviews(now: datetime) -> None:
         """Confirm or reject the selected explanations of bank lines, according to the button clicked."""
@@ -100,7 +101,8 @@ def _format_review_label(pending: PendingReview, author: str) -> str:
 @allow("bank.look")
 def explained_lines(place: str) -> Any:
     """List the bank lines explained as not project money, optionally filtered by ``month``."""
-    area, month = get_permitted_place(place, "bank.look"), request.args.get("month", type=_parse_month)
+    area = get_permitted_place(place, "bank.look")
+    month = request.args.get("month", type=_parse_month)
     rows = page(review_queries.list_explained(area.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
     may_settle = may(get_actor(), "bank.settle", area.id, area.path)
     return render_template(

@@ -87,7 +87,8 @@ def _choose_import_digest(account: PayingAccount, statement: Statement, digest: 
     first = digest
     last: tuple[bytes, Money | None] = digest, None
     while (opening := known_queries.opening(account.id, digest)) is not None:
-        last, digest = (digest, opening), digest_after(digest)
+        last = (digest, opening)
+        digest = digest_after(digest)
     if last[1] in (None, statement.opening):
         return last[0]
     return digest if count_imported_lines(account, [statement]) == len(statement.lines) else first

@@ -62,7 +62,8 @@ def _require_paying_accounts(place: Place) -> Sequence[PayingAccount]:
 @allow("bank.import_statement")
 def new_statement(place: str) -> Any:
     """Show the upload form; on POST, list invalid rows, preview the statement (`look`), or import and match it."""
-    area, form = get_permitted_place(place, "bank.import_statement"), Upload()
+    area = get_permitted_place(place, "bank.import_statement")
+    form = Upload()
     accounts = _require_paying_accounts(area)
     account = accounts[0]
     form.account.choices = [
@@ -232,7 +233,8 @@ def match(place: str) -> Any:
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> Any:
     """Show or process the form for matching or explaining one bank line."""
-    area, form = get_permitted_place(place, "bank.settle"), ReconcileLineForm()
+    area = get_permitted_place(place, "bank.settle")
+    form = ReconcileLineForm()
     row = statement_queries.line(area.id, number, line)
     account = next(paying for paying in _require_paying_accounts(area) if paying.id == row.line.account_id)
     matchable = statement_queries.to_matchable(row.line)
@@ -278,7 +280,8 @@ def _get_match_version(line_id: int) -> int:
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> Any:
     """Show or process the form for undoing a bank line's match or explanation."""
-    area, form = get_permitted_place(place, "bank.undo_match"), Reason()
+    area = get_permitted_place(place, "bank.undo_match")
+    form = Reason()
     row = statement_queries.line(area.id, number, line)
     back_url = url_for("bank.statement", place=place, number=number)
     record_version(_get_match_version(row.line.id))

@@ -78,7 +78,9 @@ def read(data: bytes) -> ParseResult:
     namespace, root = parse(data)
     require("camt.052" not in namespace, INTRADAY)
     require(namespace.removeprefix(NAMESPACE) in VERSIONS, NOT_CAMT)
-    statements, faults, zero_lines = [], [], []
+    statements = []
+    faults = []
+    zero_lines = []
     for statement in root.all("BkToCstmrStmt/Stmt"):
         lines: list[StatementLine] = []
         for entry in statement.all("Ntry"):
@@ -184,10 +186,8 @@ def _parse_entry(entry: Element) -> Iterator[StatementLine]:
     """
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
-    on, total = (
-        _parse_date(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"),
-        _parse_amount(entry),
-    )
+    on = _parse_date(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
+    total = _parse_amount(entry)
     details = list(entry.all("NtryDtls/TxDtls"))
     if len(details) > 1 and all(
         any([*detail.all("Amt"), *detail.all("AmtDtls/TxAmt/Amt")]) for detail in details

@@ -12,8 +12,9 @@ from xml.parsers import expat
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
-DEEPEST, MOST = 40, 2_000_000
-"""The maximum nesting depth and number of elements."""
+# The maximum nesting depth and number of elements.
+DEEPEST = 40
+MOST = 2_000_000
 NOT_XML = Refusal(
     "not_xml",
     N_("这个 XML 文件第%(line)d行读不出来，没有导入。"),
@@ -72,7 +73,8 @@ def parse(data: bytes) -> tuple[str, Element]:
     reader.buffer_text = True
     tree = _TreeBuilder(reader)
     reader.StartDoctypeDeclHandler = tree.refuse
-    reader.StartElementHandler, reader.EndElementHandler = tree.start, tree.end
+    reader.StartElementHandler = tree.start
+    reader.EndElementHandler = tree.end
     reader.CharacterDataHandler = tree.say
     try:
         reader.Parse(data, True)
@@ -118,7 +120,8 @@ class _TreeBuilder:
         if self.open:
             self.open[-1].parts.append(element)
         else:
-            self.root, self.namespace = element, namespace
+            self.root = element
+            self.namespace = namespace
         self.open.append(element)
 
     def end(self, _name: str) -> None:

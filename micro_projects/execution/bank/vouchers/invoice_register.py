@@ -15,7 +15,8 @@ def build_row(one: RegisterRow, state: str) -> list[Cell]:
     """Return an invoice's row of the invoice register export: number, date, seller, amounts, project, request,
     `state` and how it was entered. Unknown values are blank.
     """
-    request, invoice = one.request, one.invoice
+    request = one.request
+    invoice = one.invoice
     if receipt := one.receipt:
         is_as_read = receipt.source == "file" and not receipt.differences
         entry_method = "电子发票" if is_as_read else "人工填写"  # zh only

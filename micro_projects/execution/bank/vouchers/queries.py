@@ -59,7 +59,8 @@ def _select_posted_payments(path: str, since: datetime, until: datetime) -> Exec
     Rows are (payment request, posting type, time, cycle id, project code, title, contractor name, credit code, net
     amount paid, net amount retained).
     """
-    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    debit = get_alias(LedgerAccount, "debit")
+    credit = get_alias(LedgerAccount, "credit")
 
     def sum_into(kind: str) -> Any:
         """Return the SQL sum of the net amount posted into ledger accounts of this kind."""

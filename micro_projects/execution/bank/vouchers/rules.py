@@ -15,9 +15,13 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.payee_codes import get_official_code, is_reimbursement
 from micro_projects.tables.writing import Cell
 
-ACCOUNTS, BUDGET = "财务会计", "预算会计"  # zh only
-COST, BANK, KEPT = ("5001", "业务活动费用"), ("1002", "银行存款"), ("2307", "其他应付款")  # zh only
-SPENT, LEFT = ("7101", "行政支出"), ("8001", "资金结存")  # zh only
+ACCOUNTS = "财务会计"  # zh only
+BUDGET = "预算会计"  # zh only
+COST = ("5001", "业务活动费用")  # zh only
+BANK = ("1002", "银行存款")  # zh only
+KEPT = ("2307", "其他应付款")  # zh only
+SPENT = ("7101", "行政支出")  # zh only
+LEFT = ("8001", "资金结存")  # zh only
 _BOOKED = "凭证序号 日期 摘要 账套 科目编码 科目名称 借方金额 贷方金额"  # zh only
 _CLASSED = "预算项目 支出功能分类 政府经济分类 部门经济分类 往来单位 单位代码 业务编号 发票号码"  # zh only
 HEADINGS = (*_BOOKED.split(), *_CLASSED.split())

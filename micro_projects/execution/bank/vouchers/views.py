@@ -27,7 +27,8 @@ from micro_projects.web.context import get_actor
 @allow("bank.voucher")
 def vouchers(place: str) -> Any:
     """Show a period's payments with their budget codes, and the grants that fund them."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
+    area = get_permitted_place(place, "bank.voucher")
+    (since, until) = requested_date_range()
     payments = queries.paid(area.path, *instants(since, until))
     return render_template(
         "execution/bank/vouchers/vouchers.html",
@@ -48,7 +49,8 @@ def vouchers(place: str) -> Any:
 @allow("bank.voucher")
 def voucher_file(place: str, form: str) -> Response:
     """Send a period's vouchers as XLSX or CSV. Raises `Refused` if a payment has no budget codes."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
+    area = get_permitted_place(place, "bank.voucher")
+    (since, until) = requested_date_range()
     payments = queries.paid(area.path, *instants(since, until))
     uncoded = [payment for payment in payments if payment.codes is None]
     require(not uncoded, NOT_CODED, count=len(uncoded))
@@ -60,7 +62,8 @@ def voucher_file(place: str, form: str) -> Response:
 @allow("bank.voucher")
 def invoice_register(place: str) -> Any:
     """Show the invoices submitted in a period."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
+    area = get_permitted_place(place, "bank.voucher")
+    (since, until) = requested_date_range()
     entries = invoice_queries.register(area.path, *instants(since, until))
     valid_amounts = [
         entry.receipt.charged if entry.receipt else entry.request.amount
@@ -84,7 +87,8 @@ def invoice_register(place: str) -> Any:
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
     """Send a period's invoice register as XLSX or CSV."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
+    area = get_permitted_place(place, "bank.voucher")
+    (since, until) = requested_date_range()
     entries = invoice_queries.register(area.path, *instants(since, until))
     rows = (
         voucher_invoice_register.build_row(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries

@@ -81,7 +81,8 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
     confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.asked_by)
-    row.confirmed_by, row.confirmed_at = by.id, now
+    row.confirmed_by = by.id
+    row.confirmed_at = now
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
     _disclose_freeze_change(cycle, row, confirming_office, now)
 
@@ -99,7 +100,8 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(document.strip(), rules.GROUNDS_NEEDED)
     freeze_rules.MACHINE.target(row.state, "ask_thaw")
-    row.thaw_asked_by, row.thaw_document = by.id, document.strip()
+    row.thaw_asked_by = by.id
+    row.thaw_document = document.strip()
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
 
 
@@ -124,13 +126,15 @@ def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> Non
     freeze_rules.MACHINE.target(row.state, "keep")
     message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
     notifications.notify_rejected(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
-    row.thaw_asked_by, row.thaw_document = None, ""
+    row.thaw_asked_by = None
+    row.thaw_document = ""
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
 
 def _disclose_freeze_change(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:
     """Publish that funds were frozen or unfrozen; `confirming_office` is the role that confirmed it."""
-    owner, thawed = db.session.get_one(SubjectRow, row.owner_id), row.state == "thawed"
+    owner = db.session.get_one(SubjectRow, row.owner_id)
+    thawed = row.state == "thawed"
     document = row.thaw_document if thawed else row.document
     facts = {"cycle": cycle.code, "offices": ["district", confirming_office], "reference": document}
     params = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}

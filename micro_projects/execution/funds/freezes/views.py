@@ -34,7 +34,9 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 @allow("funds.ask_freeze")
 def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
-    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), AskFreeze()
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    form = AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     scopes = {cycle.code: _describe_freeze_scope(cycle)} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in scopes.items()]
@@ -62,11 +64,9 @@ def new_freeze(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def freeze(place: str, year: Slug, number: int) -> Any:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
-    community, cycle, actor = (
-        place_queries.place(place),
-        cycle_queries.cycle(place, year),
-        get_actor_or_none(),
-    )
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    actor = get_actor_or_none()
     row, kind, code = queries.by_number(cycle.id, number)
     is_staff = may(actor, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(is_staff or row.confirmed_by is not None, rules.NO_FREEZE)
@@ -105,7 +105,9 @@ def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
 @allow("funds.ask_freeze")
 def ask_thaw(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for recording the document that lifts a freeze."""
-    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), AskThaw()
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    form = AskThaw()
     row = queries.by_number(cycle.id, number).freeze
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     return handle_funds_form(

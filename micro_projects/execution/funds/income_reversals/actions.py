@@ -94,7 +94,9 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     people_actions.require_independent_signer(by, now)
     if refused := queries.obstacle(cycle, entry):
         raise refused
-    reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
+    reversal.decided_by = by.id
+    reversal.decided_at = now
+    reversal.confirmed = True
     db.session.flush()
     _post_reversal(by, reversal, entry, now)
     if reversal.contract_id is not None:
@@ -111,7 +113,8 @@ def _post_reversal(by: Actor, reversal: IncomeReversal, entry: IncomeEntry, now:
     names = people_queries.names([reversal.proposed_by, by.id])
     acts = [(act, list(parts)) for act, parts in groupby(entry.parts, lambda part: part.posting.act)]
     for act, parts in reversed(acts):
-        subject, numbers = parts[0].subject, [part.posting.number for part in parts]
+        subject = parts[0].subject
+        numbers = [part.posting.number for part in parts]
         moves = [
             Move(queries.find_reversal_source(part), part.gives, part.posting.amount, part.posting.id)
             for part in parts
@@ -125,7 +128,8 @@ def _post_reversal(by: Actor, reversal: IncomeReversal, entry: IncomeEntry, now:
         }
         text = STRUCK[act]
         if finding := find_finding_code(parts[0].posting.id):
-            text, facts["finding"] = RECOVERY_STRUCK, finding
+            text = RECOVERY_STRUCK
+            facts["finding"] = finding
         message = build_message(text, code=subject.code, amount=amount, number=numbers[0])
         post(by, "strike", subject, moves, message, now, facts=facts)
 
@@ -139,12 +143,10 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     reversal = require_found(entry.open, rules.NOT_OPEN)
     require(queries.may_decline(by, cycle, entry, now), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
-    reversal.decided_by, reversal.decided_at, reversal.confirmed, reversal.decided_reason = (
-        by.id,
-        now,
-        False,
-        reason.strip(),
-    )
+    reversal.decided_by = by.id
+    reversal.decided_at = now
+    reversal.confirmed = False
+    reversal.decided_reason = reason.strip()
     db.session.flush()
     audit_trail.write_audit_entry(by, "funds.decline_strike", cycle.ref, now, posting=number)
     _notify_about_reversal({reversal.proposed_by} - {by.id}, DECLINED, cycle, entry, now)

@@ -23,7 +23,8 @@ def is_not_reversed() -> ColumnElement[bool]:
 
 def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
     """Return a SQL condition that the posting for a voucher (pledge movement or top-up) is not reversed."""
-    posted, counter = get_alias(Posting, "posted"), get_alias(Posting, "counter")
+    posted = get_alias(Posting, "posted")
+    counter = get_alias(Posting, "counter")
     is_reversed = exists().where(
         posted.act == act,
         posted.voucher_id == voucher_id,

@@ -110,7 +110,9 @@ def _continues_entry(part: IncomePosting, entry: IncomeEntry) -> bool:
     """Return whether the ledger posting `part` belongs to the income entry `entry`: the next posting of the same
     repayment of an advance.
     """
-    first, previous, current = entry.first.posting, entry.parts[-1].posting, part.posting
+    first = entry.first.posting
+    previous = entry.parts[-1].posting
+    current = part.posting
     is_next = previous.act == "reclaim" and (current.number, current.at) == (previous.number + 1, previous.at)
     return is_next and (current.act == "reclaim" or (part.gives, current.amount) == ("pool", first.amount))
 
@@ -121,7 +123,8 @@ def _select_income_postings(cycle_id: int) -> Select[*tuple[Any, ...]]:
     Rows are (posting, source account, destination account, whether matched to a bank line, subject, project title,
     pledge number, document or bank reference).
     """
-    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    debit = get_alias(LedgerAccount, "debit")
+    credit = get_alias(LedgerAccount, "credit")
     reference = func.coalesce(TopUp.document, PledgeMove.reference)
     acts = [*(act for act, _ in rules.TYPED), "return"]
     return (

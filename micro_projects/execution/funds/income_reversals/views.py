@@ -31,7 +31,8 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("funds.read")
 def strikes(place: str, year: Slug) -> Any:
     """List a cycle's reversible and reversed income entries, newest first, optionally for one project."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     project_code = request.args.get("project", "")
     entries = [
         entry for entry in queries.of_cycle(cycle.id) if project_code in ("", entry.first.subject.code)
@@ -50,7 +51,8 @@ def strikes(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def strike(place: str, year: Slug, number: int) -> Any:
     """Show an income entry, its reversal status and the actions open to the viewer."""
-    cycle, actor = cycle_queries.cycle(place, year), get_actor_or_none()
+    cycle = cycle_queries.cycle(place, year)
+    actor = get_actor_or_none()
     entry = queries.income_entry(cycle.id, number)
     decides = may(actor, "funds.confirm_strike", cycle.place_id, cycle.path)
     return render_template(

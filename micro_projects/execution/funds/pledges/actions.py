@@ -117,7 +117,8 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
     require(row.ended_at is None, pledge_rules.ENDED)
     require(not arrived, pledge_rules.MONEY_ARRIVED)
     require(reason.strip(), rules.REASON_NEEDED)
-    row.ended_at, row.ended_reason = now, reason.strip()
+    row.ended_at = now
+    row.ended_reason = reason.strip()
     db.session.flush()
     audit_trail.write_audit_entry(by, "funds.end_pledge", _to_subject(project), now, number=number)
     message = build_message(

@@ -31,11 +31,9 @@ from micro_projects.web.forms import Form
 def sources(code: str) -> Any:
     """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
-    balances, pledges, actor = (
-        funds_queries.balances(project.id),
-        queries.of_project(project.id),
-        get_actor_or_none(),
-    )
+    balances = funds_queries.balances(project.id)
+    pledges = queries.of_project(project.id)
+    actor = get_actor_or_none()
     unsigned = balances.get("committed", ZERO) > ZERO and project_queries.contract(project.id) is None
     parts = execution_hookspecs.render_refund_statuses.emit(project, actor)
     return render_template(
@@ -108,7 +106,8 @@ def contribute(code: str, number: int) -> Any:
 
     def record_contribution(project: SubjectRow, now: datetime) -> None:
         """Record the money received under the pledge."""
-        amount, reference = form.amount.data or ZERO, form.reference.data or ""
+        amount = form.amount.data or ZERO
+        reference = form.reference.data or ""
         actions.contribute(get_actor(), project, number, amount, reference, now)
 
     return _handle_pledge_form(

@@ -126,7 +126,8 @@ def add_up(moved: Iterable[FlowTotal]) -> Statement:
 
 def _add_to_project_totals(sums: Counter[str], total: FlowTotal) -> None:
     """Add a movement of money to a project's public, other, returned, paid and retention totals."""
-    into_project, out_of_project = total.receives in OF_PROJECT - SOURCES, total.gives in OF_PROJECT - SOURCES
+    into_project = total.receives in OF_PROJECT - SOURCES
+    out_of_project = total.gives in OF_PROJECT - SOURCES
     if (total.act, total.gives) == ("correct", "pool"):  # it had gone back by mistake
         sums["back"] -= total.fen
     elif into_project and not out_of_project:

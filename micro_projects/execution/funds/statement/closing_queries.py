@@ -71,7 +71,8 @@ def _select_flow_totals(
     Rows are (whether after `until`, subject kind, subject code, transaction kind, source account, destination
     account, sum). The first column is always false if `whole` is true.
     """
-    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    debit = get_alias(LedgerAccount, "debit")
+    credit = get_alias(LedgerAccount, "credit")
     later = literal(False) if whole else Posting.at > until
     return (
         select(

@@ -31,14 +31,17 @@ def load_statement(cycle: Cycle, now: datetime) -> dict[str, Any]:
     ]
     until = max((row.closing.ends_at for row in closed), default=None)
     before, after = closing_queries.split_flow_totals(cycle_ids, until)
-    statement, positions = add_up(before), open_items.list_positions(cycle_ids)
+    statement = add_up(before)
+    positions = open_items.list_positions(cycle_ids)
     codes = [position.code for position in positions]
     titles = dict(
         zip(codes, disambiguate_names([position.title for position in positions], codes), strict=True)
     )
     account = account_queries.find_published(cycle.id) if closed and is_year else None
 
-    sending, items, items_at = open_items.sum_sending(positions), open_items.list_open_items(positions), now
+    sending = open_items.sum_sending(positions)
+    items = open_items.list_open_items(positions)
+    items_at = now
     if account and account.facts:
         sending = {row["figure"]: Money(row["fen"]) for row in account.facts["figures"]}
         items_at = account.issued_at

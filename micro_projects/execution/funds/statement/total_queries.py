@@ -26,7 +26,8 @@ def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
 @built_once
 def _select_sums(cycle_ids: Sequence[int]) -> Select[int, str, str, str, Money]:
     """Build the query summing the given cycles' postings by transaction type and account kinds."""
-    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    debit = get_alias(LedgerAccount, "debit")
+    credit = get_alias(LedgerAccount, "credit")
     return (
         select(Posting.cycle_id, Posting.act, credit.kind, debit.kind, func.sum(Posting.amount))
         .join(debit, debit.id == Posting.debit_id)

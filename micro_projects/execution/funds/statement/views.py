@@ -40,7 +40,8 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
     """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
     now.
     """
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
     return {
         "place": community,
         "cycle": cycle,
@@ -85,7 +86,8 @@ def statement_pdf(place: str, year: Slug) -> Any:
 def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
     """Build the printable financial statement of a cycle, final or to date."""
     figures: Statement = context["statement"]
-    sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(figures))
+    sums = [(_("变动"), "text"), (_("金额"), "money")]
+    total = (_("合计"), received(figures))
     columns = [
         (_("项目"), "text"),
         (_("公共资金"), "money"),
@@ -112,7 +114,8 @@ def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
         ]
         for act, source, destination, fen in figures.by_act
     ]
-    entry, at = context["entry"], context["at"]
+    entry = context["entry"]
+    at = context["at"]
     log_reference = _("公开日志%(log)s第%(n)d条", log=entry["log"], n=entry["index"]) if entry else ""
     open_rows = [
         [f"{item.title} {item.code}", _(LABELS[item.figure]), item.amount] for item in context["open_items"]

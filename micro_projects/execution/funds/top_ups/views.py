@@ -28,12 +28,15 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 @allow("funds.record_top_up")
 def new_top_up(place: str, year: Slug) -> Any:
     """Show and handle the form for recording a top-up."""
-    community, cycle, form = place_queries.place(place), cycle_queries.cycle(place, year), RecordTopUp()
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    form = RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
     def record_top_up(now: Any) -> int:
         """Record the submitted top-up and return its number."""
-        amount, document = form.amount.data or ZERO, form.document.data or ""
+        amount = form.amount.data or ZERO
+        document = form.document.data or ""
         return actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
     return handle_funds_form(
@@ -52,8 +55,10 @@ def new_top_up(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def top_up(place: str, year: Slug, number: int) -> Any:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
-    community, cycle = place_queries.place(place), cycle_queries.cycle(place, year)
-    row, is_staff = queries.by_number(cycle.id, number), _can_confirm_top_ups(cycle)
+    community = place_queries.place(place)
+    cycle = cycle_queries.cycle(place, year)
+    row = queries.by_number(cycle.id, number)
+    is_staff = _can_confirm_top_ups(cycle)
     require(is_staff or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
         "execution/funds/top_up.html",

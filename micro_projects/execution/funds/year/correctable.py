@@ -91,5 +91,6 @@ def list_account_records(subject: SubjectRow) -> list[Correctable]:
     if not batches or batches[0].closing.cycle_id != subject.id:
         return []
     cycle = db.session.get_one(Cycle, subject.id)
-    label, page = build_message(N_("全年决算")), Link("funds.statement", cycle.url_args)
+    label = build_message(N_("全年决算"))
+    page = Link("funds.statement", cycle.url_args)
     return [OlderYearAccount(subject, subject.code, batches[0].closing.id, label, page, cycle, batches)]

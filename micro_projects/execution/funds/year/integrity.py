@@ -24,7 +24,8 @@ def check_shared_budget() -> Iterator[Finding]:
     ).all()
     sides = Counter((posting.act, _identify_transfer(posting, cycle)) for posting, cycle in rows)
     for posting, cycle in rows:
-        where, transfer = f"cycle {cycle.code}: posting {posting.number}", _identify_transfer(posting, cycle)
+        where = f"cycle {cycle.code}: posting {posting.number}"
+        transfer = _identify_transfer(posting, cycle)
         if posting.act == "open":
             yield Finding(CHECK, f"{where} books the year's grant a second time")
         elif not sides["transfer_in", transfer] == sides["transfer_out", transfer] == 1:

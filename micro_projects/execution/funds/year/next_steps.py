@@ -31,11 +31,10 @@ def list_account_steps(scope: Scope) -> Iterator[NextStep]:
             batch_count, (position for position in positions if position.cycle_id == cycle.id)
         ):
             continue
-        kind, roles = OlderYearAccount.kind, OlderYearAccount.roles
-        title, page = (
-            _("%(cycle)s全年决算", cycle=format_period(cycle.year)),
-            Link("funds.statement", cycle.url_args),
-        )
+        kind = OlderYearAccount.kind
+        roles = OlderYearAccount.roles
+        title = _("%(cycle)s全年决算", cycle=format_period(cycle.year))
+        page = Link("funds.statement", cycle.url_args)
         yield NextStep(
             "funds.correct_account",
             OpenRecord(kind, cycle.code, title, N_("等待更正"), cycle.place_id, page, cycle.id),

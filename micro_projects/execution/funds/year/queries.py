@@ -36,7 +36,8 @@ def load_totals_by_year(place_ids: Sequence[int]) -> dict[tuple[int, int], Total
 
 def _load_totals(condition: ColumnElement[bool]) -> dict[tuple[int, int], Totals]:
     """Sum the postings of the matching cycles by year. Transfers between batches cancel out."""
-    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    debit = get_alias(LedgerAccount, "debit")
+    credit = get_alias(LedgerAccount, "credit")
     keys = (SubjectRow.place_id, Cycle.year, Posting.act, credit.kind, debit.kind)
     query = (
         select(*keys, func.sum(Posting.amount))
@@ -93,8 +94,10 @@ def is_held_elsewhere(cycle_id: int) -> bool:
 
 def find_held_elsewhere(cycle_ids: Sequence[int]) -> set[int]:
     """Return those of the batches for which `is_held_elsewhere` holds."""
-    own, other = get_alias(Cycle, "waiting"), get_alias(Cycle, "holding")
-    own_subject, other_subject = get_alias(SubjectRow, "waiting"), get_alias(SubjectRow, "holding")
+    own = get_alias(Cycle, "waiting")
+    other = get_alias(Cycle, "holding")
+    own_subject = get_alias(SubjectRow, "waiting")
+    other_subject = get_alias(SubjectRow, "holding")
     reserved = (LedgerAccount.kind == "reserved") & (LedgerAccount.balance > ZERO)
     query = (
         select(own.id)

@@ -30,10 +30,8 @@ def year_budget(place: str, year: int) -> Any:
     require(batches, NO_CYCLE)
     finished = all(batch.state in ("ended", "dropped") for batch in batches)
     may_close = finished and may(get_actor_or_none(), "funds.close_year_early", community.id, community.path)
-    positions, is_closed = (
-        open_items.list_positions([batch.id for batch in batches]),
-        queries.is_closed(batches[0].id),
-    )
+    positions = open_items.list_positions([batch.id for batch in batches])
+    is_closed = queries.is_closed(batches[0].id)
     return render_template(
         "execution/funds/year.html",
         place=community,

@@ -80,7 +80,8 @@ def _select_near_cap_pairs(
         near_cap_ids = near_cap_ids.join(SubjectRow, SubjectRow.id == Proposal.id).where(
             subjects("proposal", below, whole)
         )
-    other, other_subject = get_alias(Proposal, "other"), get_alias(SubjectRow, "its")
+    other = get_alias(Proposal, "other")
+    other_subject = get_alias(SubjectRow, "its")
     same_cycle = and_(other_subject.cycle_id == SubjectRow.cycle_id, other_subject.id != SubjectRow.id)
     return (
         select(Proposal, other_subject.code, other.title)

@@ -43,10 +43,8 @@ def desk() -> Any:
     ``place``, ``since`` and ``until``.
     """
     selection = read_selection()
-    paths, areas = (
-        selection.paths,
-        place_queries.below(audit_trail_queries.list_audited_paths(get_actor()), grids=False),
-    )
+    paths = selection.paths
+    areas = place_queries.below(audit_trail_queries.list_audited_paths(get_actor()), grids=False)
     selection.form.place.choices = [
         SelectChoice("", _("全部")),
         *(SelectChoice(area.code, f"{get_place_name(area)} {area.code}") for area in areas),
@@ -146,10 +144,8 @@ def unmask(number: int) -> Any:
     def reveal_name(at: datetime) -> str:
         """Record the unmasking and return the actor's real name."""
         line = audit_trail_queries.get_entry(audit_trail_queries.list_audited_paths(get_actor()), number)
-        person, place = (
-            require_found(line.person_id, rules.NO_PERSON),
-            audit_trail_queries.place_of(line, get_actor()),
-        )
+        person = require_found(line.person_id, rules.NO_PERSON)
+        place = audit_trail_queries.place_of(line, get_actor())
         return unmask_actions.unmask_person(get_actor(), place, person, form.reason.data, at)
 
     return handle_form(

@@ -39,7 +39,8 @@ def attach_notes(flags: Sequence[Flag], reader: Actor) -> dict[str, list[Entry]]
         .where(within(FlagExamination.path, reader.paths("auditor")))
         .order_by(FlagExamination.id)
     )
-    roles, notes = [(holding.role, holding.path) for holding in reader.bound_by], defaultdict(list)
+    roles = [(holding.role, holding.path) for holding in reader.bound_by]
+    notes = defaultdict(list)
     for note, name in db.session.execute(query):
         if rules.independent(note.path, roles):
             notes[note.flag, note.key].append((note, name))

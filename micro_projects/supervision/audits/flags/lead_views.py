@@ -51,7 +51,8 @@ class Selection:
 
 def read_selection() -> Selection:
     """Return the requested selection. Raises `Refused` for an area that the user does not audit."""
-    form, place = ScopeForm(request.args), None
+    form = ScopeForm(request.args)
+    place = None
     paths = audit_trail_queries.outermost(audit_trail_queries.list_audited_paths(get_actor()))
     if code := request.args.get("place"):
         place = place_queries.place(code)
@@ -66,7 +67,8 @@ def show_flag(flag: str) -> Any:
     """List all of a flag's rows, examined or not; with ``lead``, show one row and take a note on it."""
     if all(check.code != flag for check in catalogue.CHECKS):
         abort(404)
-    selection, form = read_selection(), ExaminationForm()
+    selection = read_selection()
+    form = ExaminationForm()
     results = catalogue.evaluate_flags(selection.paths, now(), selection.period, only=flag)
     entries = attach_notes(results.flags, get_actor())[flag]
     if request.method == "POST" or "lead" in request.args:

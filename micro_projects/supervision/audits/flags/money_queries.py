@@ -98,7 +98,8 @@ def list_bids() -> list[Bid]:
 
 def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
     """Return the months in which an area explained bank lines totalling more than the review limit, newest first."""
-    limit, fen = review_queries.get_limit(), func.abs(cast(BankLine.amount, BigInteger))
+    limit = review_queries.get_limit()
+    fen = func.abs(cast(BankLine.amount, BigInteger))
     lines = (
         select(
             BankStatement.place_id,
@@ -139,7 +140,8 @@ def _select_money(below: Sequence[str], late: datetime, *, whole: bool) -> Execu
     """
     projects = subjects("project", below, whole)
     in_area = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
-    denied, orders = _DENIED, _DROPPED
+    denied = _DENIED
+    orders = _DROPPED
     if not whole:
         denied = denied.where(
             BankMatch.line_id.in_(select(BankLine.id).join(BankStatement).where(in_area).correlate(None))
@@ -233,7 +235,8 @@ def _select_newest_cycle_code() -> ColumnElement[str]:
     """Return the SQL expression for the code of a `Place`'s newest cycle, or else of the newest cycle below it."""
     cycle = get_alias(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
-    own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
+    own = last.where(cycle.place_id == Place.id)
+    below = last.where(cycle.path.startswith(Place.path))
     return func.coalesce(own.scalar_subquery(), below.scalar_subquery())
 
 

@@ -284,7 +284,8 @@ def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[Late
     they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
     """
     calendar = place_queries.calendar()
-    late, last_minute = [], []
+    late = []
+    last_minute = []
     for code, owner, posted_at, on_board_at, released_at in notices:
         due = add_working_days(posted_at, rules.POSTING_DAYS, calendar)
         if (on_board_at or now) > due:

@@ -58,8 +58,9 @@ POSTING_DAYS = 1
 """The working days within which a notice should be on the board."""
 LAST = timedelta(minutes=60)
 """The period before the proposing deadline that counts as last-minute."""
-LAST_STEPS, LAST_SHARE = 20, 50
-"""The minimum count and percentage of last-minute actions. Both apply, because some rush is normal."""
+# The minimum count and percentage of last-minute actions. Both apply, because some rush is normal.
+LAST_STEPS = 20
+LAST_SHARE = 50
 SAME_ORIGIN = 10
 """The minimum accounts opened or recovered from one network origin to flag. A family has fewer."""
 ORIGIN_DAYS = timedelta(days=90)
@@ -155,8 +156,10 @@ def _flag_split_run(run: Sequence[Project]) -> Split | None:
     """Return a flag row if two or more contracts together reach the competitive-quotation threshold, otherwise
     None.
     """
-    limit, total = Money(max(project.compared_from.fen for project in run)), _sum_contracts(run)
-    first, last = run[0], run[-1]
+    limit = Money(max(project.compared_from.fen for project in run))
+    total = _sum_contracts(run)
+    first = run[0]
+    last = run[-1]
     if len(run) < 2 or total < limit or first.signed_on is None or last.signed_on is None:
         return None
     codes = "、".join(project.code for project in run)
@@ -254,7 +257,9 @@ def _list_comparable_prices(project: Project, similar: Sequence[_Price]) -> tupl
     """Return (prices in fen of the similar projects `similar`, percentage of their median from which `project` is
     flagged as expensive). Prices are scaled to its quantity if enough projects share its unit.
     """
-    own_code, unit, quantity = project.code, project.unit, project.quantity
+    own_code = project.code
+    unit = project.unit
+    quantity = project.quantity
     scaled_prices = (
         [
             fen * quantity // peer_quantity
@@ -312,13 +317,12 @@ def find_high_paper_shares(rounds: Mapping[str, Mapping[str, int]]) -> list[High
         code: (sum(by_channel.values()), by_channel.get("paper", 0) + by_channel.get("booth", 0))
         for code, by_channel in rounds.items()
     }
-    all_votes, all_paper = (
-        sum(vote_count for vote_count, _ in counted.values()),
-        sum(paper_count for _, paper_count in counted.values()),
-    )
+    all_votes = sum(vote_count for vote_count, _ in counted.values())
+    all_paper = sum(paper_count for _, paper_count in counted.values())
     flagged = []
     for code, (votes, on_paper) in sorted(counted.items()):
-        other_votes, other_paper = all_votes - votes, all_paper - on_paper
+        other_votes = all_votes - votes
+        other_paper = all_paper - on_paper
         is_unusual = on_paper * other_votes >= PAPER_TIMES * other_paper * votes
         if not other_votes:
             is_unusual = on_paper * 100 >= votes * PAPER

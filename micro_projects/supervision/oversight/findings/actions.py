@@ -165,7 +165,9 @@ def _require_staffed(finding: Finding, offices: Sequence[str], now: datetime) ->
 
 def _announce(by: Actor, finding: Finding, documents: Sequence[StoredUpload], now: datetime) -> None:
     """Publish a new finding with its documents, and notify its addressees and, about money, finance."""
-    code, due, url = finding.code, finding.due_at, review_handover.url(finding)
+    code = finding.code
+    due = finding.due_at
+    url = review_handover.url(finding)
     facts = _attach_documents(by, finding, documents, now)
     if finding.amount:
         facts["fen"] = finding.amount.fen
@@ -259,7 +261,8 @@ def answer(
         audit_trail.write_audit_entry(by, "finding.answer_in_part", finding.ref, now, number=number)
     else:
         apply_transition(finding, FINDING, "answer", by=by, at=now, number=number)
-    finding.answers, finding.awaiting = number, " ".join(remaining or finding.offices)
+    finding.answers = number
+    finding.awaiting = " ".join(remaining or finding.offices)
     facts = {"addressees": [office], **_attach_documents(by, finding, documents, now)}
     if remaining:
         label = build_message(finding_rules.OFFICES[office])
@@ -272,7 +275,8 @@ def answer(
 def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any], now: datetime) -> None:
     """Publish the last answer of a round and notify the reviewers."""
     due = place_queries.due_after(now, rules.REVIEW_DAYS)
-    finding.due_at, finding.overdue_at = due, None
+    finding.due_at = due
+    finding.overdue_at = None
     takeover = _build_takeover_params(finding, now)
     message = build_message(TAKEN_OVER if takeover else ANSWERED, finding=finding.code, due=due, **takeover)
     _disclose(finding, "finding.answered", message, now, text, **facts)

@@ -160,7 +160,8 @@ class FindingResponse(NamedTuple):
 
 def list_responses(finding_id: int) -> list[FindingResponse]:
     """Return a finding's answers and reviews, oldest first, with redaction applied."""
-    answers, reviews = list_answers(finding_id), list_reviews(finding_id)
+    answers = list_answers(finding_id)
+    reviews = list_reviews(finding_id)
     responses = [
         FindingResponse(answer.at, name, answer.by_id, text, answer.file_id, None)
         for answer, name, text in answers

@@ -36,7 +36,8 @@ def record_recovery(
     permit(by, "finding.record_recovery", finding.place_id, finding.path)
     contracts = project_queries.contracts(finding.about_id)
     require(1 <= contract_number <= len(contracts) and not finding.dropped, rules.NOT_RECOVERABLE)
-    contract, receipt = contracts[contract_number - 1], bank_reference(reference)
+    contract = contracts[contract_number - 1]
+    receipt = bank_reference(reference)
     require_untied(by.id, contract.contractor_id, now)
     _check_receipt(finding, contract, amount, receipt)
 

@@ -29,7 +29,8 @@ def hand_over_reviews(project_id: int, now: datetime) -> Iterator[None]:
     for finding, before in waiting:
         after = review_queries.list_eligible_reviewers(finding, now)
         if after and not after & before:
-            finding.due_at, finding.overdue_at = place_queries.due_after(now, rules.REVIEW_DAYS), None
+            finding.due_at = place_queries.due_after(now, rules.REVIEW_DAYS)
+            finding.overdue_at = None
         message = build_message(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
         if finding.due_at and finding.due_at > now:
             send_notification(after - before, message, url(finding), now)

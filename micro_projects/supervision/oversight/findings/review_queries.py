@@ -145,7 +145,8 @@ def _has_operational_role(today: date) -> ColumnElement[bool]:
     """Return the SQL condition that an auditor (`RoleHolding`) also has an operational role in the finding's area,
     and so is not independent.
     """
-    also, where = get_alias(RoleHolding, "also"), get_alias(Place, "handled")
+    also = get_alias(RoleHolding, "also")
+    where = get_alias(Place, "handled")
     query = exists().where(
         also.person_id == RoleHolding.person_id,
         also.role.in_(sorted(HANDLES)),

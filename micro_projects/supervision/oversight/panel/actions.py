@@ -36,7 +36,8 @@ VACANCY_REVIEW_INTERVAL = timedelta(hours=1)
 
 def add_project(project: Project, by: Actor, now: datetime) -> None:
     """Put a funded project under its batch's panel. The first project opens the call for volunteers."""
-    panel, load = db.session.get(SupervisorPanel, project.cycle_id), get_ruleset(project).supervisor_load
+    panel = db.session.get(SupervisorPanel, project.cycle_id)
+    load = get_ruleset(project).supervisor_load
     if panel is None:
         until = add_working_days(now, oversight_rules.CONSENT_DAYS, place_queries.calendar())
         panel = SupervisorPanel(cycle_id=project.cycle_id, call_until=until, seats=rules.MIN_SEATS)
@@ -82,7 +83,8 @@ def prepare_draw(
     now: datetime,
 ) -> RandomDraw:
     """Freeze and publish the volunteers for the panel's only draw. Raises `Refused` unless they exceed the seats."""
-    cycle, volunteers = cycle_queries.by_id(panel.cycle_id), queries.list_volunteers(project, now)
+    cycle = cycle_queries.by_id(panel.cycle_id)
+    volunteers = queries.list_volunteers(project, now)
     require(now >= panel.call_until, oversight_rules.CALL_RUNNING, until=panel.call_until)
     require(queries.list_unfinished_projects(panel), messages.BATCH_OVER)
     require(panel.formed_at is None and len(volunteers) > panel.seats, messages.NO_DRAW)
@@ -147,7 +149,8 @@ def _form_panel(
     sentence = build_message(text, code=cycle.code, seats=panel.seats, count=len(order))
     disclose_about(cycle, "supervision.panel", sentence, at=now, facts=facts)
     if projects := queries.list_unfinished_projects(panel):
-        volunteers, url = queries.list_volunteers(projects[0], now), f"/projects/{projects[0].code}/supervise"
+        volunteers = queries.list_volunteers(projects[0], now)
+        url = f"/projects/{projects[0].code}/supervise"
         send_notification(
             volunteers[: panel.seats], build_message(messages.MEMBER, code=cycle.code), url, now
         )

@@ -126,7 +126,8 @@ def find_shortlist(
 
     Council members are `stand_ins` only for a project that would have nobody, so a seat stays open for a volunteer.
     """
-    excluded, load = _find_excluded_people(project, now), oversight_queries.supervision(project.id).load
+    excluded = _find_excluded_people(project, now)
+    load = oversight_queries.supervision(project.id).load
     for tier, people in _iter_tiers(panel, project, now, stand_ins):
         if free := set(people) - excluded:
             free -= find_at_capacity(free, load) | tied_to_winner(project.id, free, now)
@@ -148,7 +149,8 @@ def _assign_next(
     by: Actor, panel: SupervisorPanel, project: Project, shortlist: Shortlist, now: datetime
 ) -> None:
     """Seat whoever's turn it is, and publish what the choice followed from."""
-    serving, turns = oversight_queries.serving(project.id), queries.count_turns(panel)
+    serving = oversight_queries.serving(project.id)
+    turns = queries.count_turns(panel)
     housemates = with_households(serving)
     people = {queries.get_member_code(panel, person_id): person_id for person_id in shortlist.people}
     candidates = [
@@ -184,7 +186,8 @@ def add_seat(project: Project, person_id: int, tier: str, now: datetime) -> Supe
 
 def record_vacancy(project: Project, now: datetime) -> None:
     """Publish, once, that a project has no supervisor. Its worker cannot claim meanwhile, so has no deadline."""
-    call, is_vacant = oversight_queries.supervision(project.id), not oversight_queries.serving(project.id)
+    call = oversight_queries.supervision(project.id)
+    is_vacant = not oversight_queries.serving(project.id)
     if not is_vacant and call.vacant_since is None:
         return
     for task in project_queries.list_open_tasks(project.id):

@@ -22,7 +22,8 @@ def render_panel(
     project: Project, panel: SupervisorPanel, form: forms.Consent, refused: Refused | None
 ) -> str:
     """Render the state of the panel, with the user's place on it or the form to volunteer."""
-    actor, volunteers = get_actor_or_none(), queries.list_volunteers(project, now())
+    actor = get_actor_or_none()
+    volunteers = queries.list_volunteers(project, now())
     return render_template(
         "supervision/oversight/panel/call.html",
         project=project,

@@ -50,7 +50,8 @@ They import each other by unversioned names, so browsers must revalidate them.
 @allow("supervision.tasks")
 def tasks_page() -> Any:
     """Show the current user's field tasks, from supervision and other packages."""
-    own, at = queries.list_supervised_projects(get_actor().id), now()
+    own = queries.list_supervised_projects(get_actor().id)
+    at = now()
     others = [
         task
         for hook_tasks in oversight_hookspecs.collect_phone_tasks.emit(get_actor(), at)
@@ -116,7 +117,8 @@ def phone_visit(code: str) -> Any:
 @allow("supervision.tasks")
 def send_visit(code: str) -> Any:
     """Store a site visit submitted from a phone, idempotently, and respond with JSON."""
-    project, form = project_queries.project(code), forms.Visit()
+    project = project_queries.project(code)
+    form = forms.Visit()
 
     def write(at: datetime) -> Ids:
         """Record the submitted site visit and return (its id, None)."""
@@ -151,7 +153,8 @@ def phone_check(code: str, number: int) -> Any:
 @allow("supervision.tasks")
 def send_check(code: str, number: int) -> Any:
     """Store a milestone inspection submitted from a phone, idempotently, and respond with JSON."""
-    project, form = project_queries.project(code), Inspect()
+    project = project_queries.project(code)
+    form = Inspect()
     milestone = project_queries.milestone(project.id, number)
 
     def write(at: datetime) -> Ids:

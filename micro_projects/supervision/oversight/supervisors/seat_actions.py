@@ -126,7 +126,8 @@ def _disclose_population(
         "tiers": {code: candidate.tier for code, candidate in by_code.items()},
     }
     disclose_about(project, "supervision.population", sentence, at=now, facts=facts)
-    which, where = build_message_params(project), url(project)
+    which = build_message_params(project)
+    where = url(project)
     with batch_notifications():
         for code, candidate in by_code.items():
             send_notification(
@@ -298,7 +299,8 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     if len(serving) + len(chosen) >= rules.SEATS:
         call.lot_due_at = call.overdue_at = call.vacant_since = None
     elif all(draw.drawn_at for draw in queries.lots(project.id)):
-        call.lot_due_at, call.overdue_at = place_queries.due_after(now, rules.LOT_DAYS), None
+        call.lot_due_at = place_queries.due_after(now, rules.LOT_DAYS)
+        call.overdue_at = None
     return len(chosen)
 
 

@@ -69,7 +69,8 @@ def _choose_diverse_group(
     """Return the first `free` supervisor candidates of `in_tier`, swapped if needed to include a resident of the
     project's grid and a second household. `beside` are already seated.
     """
-    chosen, others = list(in_tier[:free]), in_tier[free:]
+    chosen = list(in_tier[:free])
+    others = in_tier[free:]
     for criterion in (_has_grid_resident, _spans_households):
         if not criterion([*beside, *chosen]):
             chosen = _swap_candidate(chosen, others, beside, criterion)

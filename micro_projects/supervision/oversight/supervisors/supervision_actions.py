@@ -79,7 +79,8 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
     if row is None:
         db.session.add(Consent(project_id=project.id, person_id=by.id, at=now, withdrawn_at=None))
     else:
-        row.at, row.withdrawn_at = now, None
+        row.at = now
+        row.withdrawn_at = None
     audit_trail.write_audit_entry(by, "supervision.consent", project.ref, now)
 
 
@@ -121,7 +122,8 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
     """Publish that a supervisor draw is overdue; `nobody` reports that there are no eligible candidates."""
     project = db.session.get_one(Project, call.project_id)
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
-    due, call.overdue_at = call.lot_due_at, now
+    due = call.lot_due_at
+    call.overdue_at = now
     audit_trail.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
     message = build_message(NOBODY if nobody else LATE, **build_message_params(project), due=due)
     disclose_about(project, "supervision.overdue", message, at=now)

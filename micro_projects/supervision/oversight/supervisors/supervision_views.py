@@ -43,10 +43,13 @@ from micro_projects.web.transactions import begin_write
 def project(code: str) -> Any:
     """Show a project's supervisors, site visits, findings and reports."""
     project = project_queries.project(code)
-    seats, after = queries.seats_shown(project.id), paging.after_id()
+    seats = queries.seats_shown(project.id)
+    after = paging.after_id()
     call = queries.call_of(project.id)
-    panel, actor = call.panel if call else None, get_actor_or_none()
-    viewer, has_one = _get_viewer_flags(project, seats), sum(seat.state == "serving" for seat in seats) == 1
+    panel = call.panel if call else None
+    actor = get_actor_or_none()
+    viewer = _get_viewer_flags(project, seats)
+    has_one = sum(seat.state == "serving" for seat in seats) == 1
     return render_template(
         "supervision/oversight/supervisors/project.html",
         project=project,
@@ -102,7 +105,8 @@ def call(code: str) -> Any:
 
 def _render_call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
     """Render the call for supervisors with the user's eligibility and any error."""
-    actor, called = get_actor_or_none(), queries.supervision(project.id)
+    actor = get_actor_or_none()
+    called = queries.supervision(project.id)
     if called.panel:
         return render_panel(project, called.panel, form, refused)
     return render_template(
@@ -166,7 +170,8 @@ def withdraw(code: str) -> Any:
 @allow("supervision.prepare_lot")
 def lot(code: str) -> Any:
     """Show or process the form that prepares a supervisor draw by naming its public number."""
-    project, form = project_queries.project(code), forms.PrepareLot()
+    project = project_queries.project(code)
+    form = forms.PrepareLot()
     permit(get_actor(), "supervision.prepare_lot", project.place_id, project.path)
 
     def prepare(at: datetime) -> str:
@@ -200,7 +205,9 @@ def lot(code: str) -> Any:
 @allow("supervision.name_stand_in")
 def name_stand_in(code: str) -> Any:
     """Show or process the form that names a council member for a project that nobody else can supervise."""
-    project, form, by = project_queries.project(code), forms.NameStandIn(), get_actor()
+    project = project_queries.project(code)
+    form = forms.NameStandIn()
+    by = get_actor()
     permit(by, "supervision.name_stand_in", project.place_id, project.path)
 
     def render_form(refused: Refused | None) -> str:
@@ -260,7 +267,8 @@ def _visit_page(project: Project, form: forms.Visit, refused: Refused | None = N
 @allow("inspection.record")
 def record_visit(code: str) -> Any:
     """Store a site visit submitted as an ordinary form. Photos are decoded before the write transaction."""
-    project, form = project_queries.project(code), forms.Visit()
+    project = project_queries.project(code)
+    form = forms.Visit()
     return handle_form(
         form,
         lambda at: visit_actions.record(

@@ -76,7 +76,8 @@ def find_change(call: Supervision, now: datetime) -> str:
 
 def review_call(by: Actor, call: Supervision, now: datetime) -> None:
     """Apply `find_change`. Staff have a deadline only while there is somebody to draw."""
-    project, change = project_queries.by_id(call.project_id), find_change(call, now)
+    project = project_queries.by_id(call.project_id)
+    change = find_change(call, now)
     permit(by, "supervision.review_call", project.place_id, project.path)
     if not change:
         return

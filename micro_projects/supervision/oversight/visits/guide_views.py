@@ -33,7 +33,8 @@ ASKED = ("worker", "officer")
 @allow("oversight.read")
 def guide(code: str) -> Any:
     """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
-    project, actor = project_queries.project(code), get_actor_or_none()
+    project = project_queries.project(code)
+    actor = get_actor_or_none()
     seats = queries.seats(project.id) if actor else []
     own_seat = next(
         (seat for seat in seats if actor and seat.person_id == actor.id and seat.state == "serving"), None
@@ -102,7 +103,8 @@ def _build_guide_document(code: str, *, large: bool) -> Document:
 @allow("supervision.report")
 def report_form(code: str) -> Any:
     """Show or process the form for a supervisor's final report."""
-    project, form = project_queries.project(code), forms.Report()
+    project = project_queries.project(code)
+    form = forms.Report()
     report_queries.seat(project.id, get_actor().id)
     return handle_form(
         form,

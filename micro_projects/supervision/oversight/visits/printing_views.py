@@ -26,7 +26,8 @@ def visit_sheet(code: str) -> Any:
 def _build_checklist_document(code: str) -> Document:
     """Build a project's blank site visit checklist document."""
     page = page_queries.load_project_page(code)
-    project, contract = page.project, page.contract
+    project = page.project
+    contract = page.contract
     columns = [
         (_("序号"), "text"),
         (_("查看内容"), "text"),

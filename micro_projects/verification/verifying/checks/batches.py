@@ -25,7 +25,8 @@ def check_batches(
 
     def check_transfer(entry: Entry) -> Iterator[ReportLine]:
         """Compare an incoming transfer with the outgoing posting that it cites."""
-        receiving_batch, giving_batch = cycle_of(entry), strict_json.text(entry.facts, "other_batch")
+        receiving_batch = cycle_of(entry)
+        giving_batch = strict_json.text(entry.facts, "other_batch")
         number = strict_json.number(entry.facts, "other_posting", 1)
         ledger = ledgers.get(giving_batch, Ledger(giving_batch))
         outgoing = ledger.postings.get(number) or ledger.monthly.get(number)

@@ -93,7 +93,8 @@ def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLin
     """Yield the verifier's report lines on whether a successor log's first entry (`log.begun`) cites its
     predecessor's last signed root, and on that log's unsigned entries.
     """
-    name, size = strict_json.text(entry.facts, "predecessor"), strict_json.number(entry.facts, "signed_size")
+    name = strict_json.text(entry.facts, "predecessor")
+    size = strict_json.number(entry.facts, "signed_size")
     predecessor = case.logs.get(name)
     if entry.index or (predecessor and case.place(entry)[0] != list(case.logs).index(name) + 1):
         yield fault(entry.where, "begun_elsewhere", log=name[:64])

@@ -82,7 +82,8 @@ def _verify_part(
     """Verify one content part of a log entry against the size and salted hash in its manifest `line`; return its
     bytes, or yield a fault and return None.
     """
-    name, media = strict_json.text(line, "name"), strict_json.text(line, "media")
+    name = strict_json.text(line, "name")
+    media = strict_json.text(line, "media")
     if strict_json.text(part, "media") != media:
         yield fault(entry.where, "part_media", part=name)
         return None
@@ -151,7 +152,8 @@ def _check_redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]
     content it covers to `in_force`.
     """
     facts = entry.facts
-    log, index = strict_json.text(facts, "log"), strict_json.number(facts, "index")
+    log = strict_json.text(facts, "log")
+    index = strict_json.number(facts, "index")
     strict_json.text(facts, "ground")
     if len(set(strict_json.texts(facts, "offices"))) < 2:
         yield fault(entry.where, "redaction_offices")

@@ -61,7 +61,8 @@ def _check_corrected_values(case: VerificationRun) -> Iterator[ReportLine]:
         if entry.kind == "correction":
             yield from check_correction(entry)
             return
-        old, new = amounts.get(entry.subject), strict_json.number(entry.facts, "amount")
+        old = amounts.get(entry.subject)
+        new = strict_json.number(entry.facts, "amount")
         amounts[entry.subject] = new
         if entry.kind == "money.contract":
             return

@@ -96,7 +96,8 @@ def _read_share(ruleset: Any, key: str) -> Fraction:
 
 def _check_session(case: VerificationRun, session: _Session) -> Iterator[ReportLine]:
     """Check the decisions in the entry's facts, then the text that must bear them out."""
-    entry, minutes = session.entry, session.minutes
+    entry = session.entry
+    minutes = session.minutes
     decisions = strict_json.get_list(entry.facts, "decided")
     lines = [line for decision in decisions for line in _check_decision(session, decision)]
     if session.is_disputed:
@@ -118,7 +119,8 @@ def _check_session(case: VerificationRun, session: _Session) -> Iterator[ReportL
 
 def _check_decision(session: _Session, decision: Any) -> Iterator[ReportLine]:
     """Check a decision's totals, and find its vote in the text."""
-    item, choice = strict_json.number(decision, "item"), strict_json.text(decision, "choice")
+    item = strict_json.number(decision, "item")
+    choice = strict_json.text(decision, "choice")
     if choice not in _VOTED:
         return
     totals = Totals(*(strict_json.number(decision, key) for key in Totals._fields))
@@ -186,7 +188,8 @@ def _check_minutes(session: _Session, minutes: Minutes) -> Iterator[ReportLine]:
 def _recount_names(where: str, minutes: Minutes, vote: Vote) -> Iterator[ReportLine]:
     """Count the names, each of which must be that of an attendee and appear once."""
     for choice in CHOICES:
-        declared, counted = getattr(vote.totals, choice), len(vote.names[choice])
+        declared = getattr(vote.totals, choice)
+        counted = len(vote.names[choice])
         if declared != counted:
             yield fault(where, "vote_count", item=vote.item, what=choice, said=declared, right=counted)
     for name in Counter(name for names in vote.names.values() for name in names) - minutes.attendees:
@@ -223,7 +226,8 @@ def _survives_correction(session: _Session, minutes: Minutes, vote: Vote) -> boo
         return True
     if minutes.attendees.total() - len(absent) + len(added) < minutes.quorum:
         return False
-    aside, totals = minutes.recused[vote.item] | {vote.challenged}, vote.totals
+    aside = minutes.recused[vote.item] | {vote.challenged}
+    totals = vote.totals
     removed = absent - aside if vote.is_secret else absent & {*vote.voters, *vote.names["silent"]}
     entitled = totals.entitled - len(removed) + len(added - aside)
     yes = totals.yes - len(removed.intersection(vote.names["yes"]))

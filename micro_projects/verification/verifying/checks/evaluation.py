@@ -84,7 +84,8 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
         yield report_unchecked(entry.where, "not_prepared")
     elif invited_count != published:
         yield fault(entry.where, "asked_others", said=published, asked=invited_count)
-    min_answers, share = strict_json.number(facts, "least_answers"), strict_json.number(facts, "solved_from")
+    min_answers = strict_json.number(facts, "least_answers")
+    share = strict_json.number(facts, "solved_from")
     tally = _parse_tally(facts)
     solved = rules.solved(tally, share, min_answers)
     hidden = "yes" not in strict_json.mapping(facts)

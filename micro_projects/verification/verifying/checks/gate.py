@@ -135,7 +135,8 @@ def _track_entry(case: VerificationRun, entry: Entry, tracker: _NoticeTracker) -
     code = strict_json.text(facts, "notice")
     if entry.kind.startswith("objection."):
         if "objection" in facts and "state" in facts:
-            state, against = strict_json.text(facts, "state"), strict_json.text(facts, "against")
+            state = strict_json.text(facts, "state")
+            against = strict_json.text(facts, "against")
             tracker.hear(strict_json.text(facts, "objection"), code, against, state, entry)
     elif entry.kind == "notice.letter_box":
         tracker.boxes.add(code)
@@ -152,11 +153,10 @@ def _check_release(
     """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
     box claim and open objections.
     """
-    subject, letter_box_checked = (
-        strict_json.text(entry.facts, "subject"),
-        strict_json.flag(entry.facts, "letter_box"),
-    )
-    at, gate_at = strict_json.instant(entry.facts, "released_at"), strict_json.instant(entry.facts, "gate_at")
+    subject = strict_json.text(entry.facts, "subject")
+    letter_box_checked = strict_json.flag(entry.facts, "letter_box")
+    at = strict_json.instant(entry.facts, "released_at")
+    gate_at = strict_json.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
         yield fault(entry.where, "gate_early", notice=code[:64], gate=gate_at.isoformat())
     if letter_box_checked and code not in tracker.boxes:

@@ -101,7 +101,8 @@ def _check_posting_gaps(
     """If all entries are available, report gaps in posting numbers that no redacted entry could explain."""
     if not _has_all_entries(case):
         return
-    published, withheld = sorted(book.where), sorted(map(case.place, redacted))
+    published = sorted(book.where)
+    withheld = sorted(map(case.place, redacted))
     for previous, number in pairwise([0, *numbers]):
         index = bisect_left(published, number)
         # no gap, or known only from a monthly statement (see `_check_monthly_postings`)
@@ -133,7 +134,8 @@ def _has_redaction_since(
 
     Entries that a monthly statement repeats do not count.
     """
-    since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
+    since = case.place(book.where[last]) if last in book.where else (0, -1)
+    until = case.place(statement)
     return any(
         since < case.place(entry) < until
         and not any(
@@ -263,7 +265,8 @@ def _check_income_reversal(
     entry: Entry, books: dict[str, Ledger], reversed_postings: set[tuple[str, int]]
 ) -> Iterator[ReportLine]:
     """Check that a reversal exactly mirrors the postings it names and that none is already in `reversed_postings`."""
-    cycle, numbers = cycle_of(entry), strict_json.numbers(entry.facts, "struck")
+    cycle = cycle_of(entry)
+    numbers = strict_json.numbers(entry.facts, "struck")
     published = [posting_of(line, entry.subject) for line in strict_json.get_list(entry.facts, "postings")]
     if len(published) != len(numbers):
         raise strict_json.Malformed("struck")
@@ -307,7 +310,8 @@ def _check_final_account(
     expected = [
         posting for posting, posted_at in postings_by_project.get(project, ()) if posted_at < position
     ]
-    redacted_acts, expected_set = redacted_postings.before(project, position), set(expected)
+    redacted_acts = redacted_postings.before(project, position)
+    expected_set = set(expected)
     redacted = {
         posting
         for posting in published

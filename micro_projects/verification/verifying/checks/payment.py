@@ -70,7 +70,8 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
         if entry.kind == "round.frozen":
             for line in strict_json.get_list(entry.facts, "projects"):
                 code = strict_json.text(line, "code")
-                totals.resolved[code], totals.frozen_in[code] = strict_json.number(line, "cost"), entry.log
+                totals.resolved[code] = strict_json.number(line, "cost")
+                totals.frozen_in[code] = entry.log
         elif entry.kind == "project.sending":
             yield from _check_sending(entry, totals)
         elif entry.kind == "project.debt_written_off":
@@ -152,7 +153,8 @@ def _check_project_entry(
         if not totals.contracted[code]:
             yield report_unchecked(entry.where, "no_contract", project=code[:64])
         elif totals.paid[code] > totals.contracted[code]:
-            limit, paid = totals.contracted[code], totals.paid[code]
+            limit = totals.contracted[code]
+            paid = totals.paid[code]
             overspend_fault = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=limit)
             yield (
                 report_unchecked(entry.where, "rests_withheld")
@@ -189,7 +191,8 @@ def _check_write_off(entry: Entry, totals: _ProjectTotals, redacted_acts: set[st
     tokens = _parse_handler_tokens(strict_json.mapping(entry.facts, "hands"), ("proposed", "confirmed"))
     if tokens[0] == tokens[1]:
         yield fault(entry.where, "written_off_alone")
-    fen, paid = strict_json.number(entry.facts, "fen", 1), totals.paid[entry.code]
+    fen = strict_json.number(entry.facts, "fen", 1)
+    paid = totals.paid[entry.code]
     if "pay" in redacted_acts:
         yield report_unchecked(entry.where, "rests_withheld")
     elif not totals.contracted[entry.code]:
@@ -224,7 +227,8 @@ def _check_reversal(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator
     proposed, confirmed, released = _parse_handler_tokens(strict_json.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
         yield fault(entry.where, "reversed_alone")
-    number, reversed_fen = strict_json.number(entry.facts, "number", 1), _sum_postings(entry)
+    number = strict_json.number(entry.facts, "number", 1)
+    reversed_fen = _sum_postings(entry)
     if entry.facts.get("cause") == "unsent" and (code, str(number)) in totals.sent:
         yield fault(entry.where, "withdrawn_sent", number=number)
     paid = totals.requests.pop((code, str(number)), None)
@@ -268,7 +272,8 @@ def _apply_posting(posting: Posting, code: str, totals: _ProjectTotals) -> None:
 
 def _check_commitment(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator[ReportLine]:
     """Report, once per project, a commitment above the cost on the ballot."""
-    fen, limit = totals.committed[code], totals.resolved.get(code)
+    fen = totals.committed[code]
+    limit = totals.resolved.get(code)
     if limit is not None and fen > limit and code not in totals.faulted:
         totals.faulted.add(code)
         yield fault(entry.where, "over_resolved", project=code[:64], fen=fen, most=limit)

@@ -39,8 +39,10 @@ def proofs(case: VerificationRun) -> Iterator[ReportLine]:
 def _is_valid_proof(log: Log, proof: object) -> bool:
     """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
-    index, size = strict_json.number(proof, "index"), strict_json.number(proof, "size")
-    leaf, root = strict_json.digest(proof, "leaf"), strict_json.digest(proof, "root")
+    index = strict_json.number(proof, "index")
+    size = strict_json.number(proof, "size")
+    leaf = strict_json.digest(proof, "leaf")
+    root = strict_json.digest(proof, "root")
     path = [strict_json.hash_of(node, "proof") for node in strict_json.texts(proof, "proof")]
     is_in_log = index < size <= log.head.size and strict_json.text(proof, "log") == log.id
     return (

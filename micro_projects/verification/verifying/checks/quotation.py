@@ -82,12 +82,11 @@ def _check_receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterat
             yield report_unchecked(entry.where, "part_redacted", part=part[:64])
             return
         text = entry.said[part]
-    number, fen, days = (
-        strict_json.number(entry.facts, "number", 1),
-        strict_json.number(quote, "fen"),
-        strict_json.number(quote, "days"),
-    )
-    contractor, salt = strict_json.text(quote, "contractor"), strict_json.text(quote, "salt")
+    number = strict_json.number(entry.facts, "number", 1)
+    fen = strict_json.number(quote, "fen")
+    days = strict_json.number(quote, "days")
+    contractor = strict_json.text(quote, "contractor")
+    salt = strict_json.text(quote, "salt")
     try:
         expected = QuotationContent(entry.code, number, contractor, fen, days, text, salt).receipt()
     except canonical.NotCanonical:

@@ -84,7 +84,8 @@ def _check_penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator
     daily_share, max_share = (
         strict_json.number(contract, name) for name in ("penalty_share", "penalty_most_share")
     )
-    amount, days = Money(strict_json.number(contract, "amount")), strict_json.number(entry.facts, "days_late")
+    amount = Money(strict_json.number(contract, "amount"))
+    days = strict_json.number(entry.facts, "days_late")
     limit = settlement_rules.penalty(amount, daily_share, max_share, days).fen
     if fen > limit:
         yield fault(entry.where, "sum_other", what="penalty", said=str(fen), right=limit)

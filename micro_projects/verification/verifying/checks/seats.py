@@ -13,8 +13,9 @@ from micro_projects.verification.verifying.checks.entry_runner import check_each
 from micro_projects.verification.verifying.checks.supervisor_panels import check_panels
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
-MOST_CODES, MOST_PLACES = 10_000, 20
-"""Limits far above any real community's volunteers and seats. A larger draw is treated as malformed."""
+# Limits far above any real community's volunteers and seats. A larger draw is treated as malformed.
+MOST_CODES = 10_000
+MOST_PLACES = 20
 
 
 @dataclass(slots=True)
@@ -74,7 +75,8 @@ def _parse_seat_count(entry: Entry) -> int:
 def _parse_candidates(entry: Entry) -> dict[str, SeatCandidate]:
     """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
-    tiers, households = strict_json.mapping(facts, "tiers"), strict_json.mapping(facts, "households")
+    tiers = strict_json.mapping(facts, "tiers")
+    households = strict_json.mapping(facts, "households")
     in_grid = set(strict_json.texts(facts, "in_grid"))
     if not tiers or len(tiers) > MOST_CODES or any(tier not in seat_rules.TIERS for tier in tiers.values()):
         raise strict_json.Malformed("tiers")

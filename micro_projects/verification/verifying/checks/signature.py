@@ -91,7 +91,8 @@ def _parse_log_keys(case: VerificationRun, log: Log) -> Generator[ReportLine, No
     """Parse and return a log's public keys, yielding a fault for each invalid line or if there are none."""
     from micro_projects.kernel.tlog import note
 
-    where, keys = case.record.where(log.id, "key"), list[note.Verifier]()
+    where = case.record.where(log.id, "key")
+    keys = list[note.Verifier]()
     try:
         lines = case.record.key(log.id).decode("utf-8").split("\n")
     except UnicodeDecodeError:

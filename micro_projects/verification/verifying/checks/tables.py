@@ -232,7 +232,8 @@ def _compare_file(path: str, bundled: bytes, regenerated: bytes | None) -> Repor
     if bundled == regenerated:
         return Checked(1)
     try:
-        actual, recomputed = _parse_data_file(path, bundled), _parse_data_file(path, regenerated)
+        actual = _parse_data_file(path, bundled)
+        recomputed = _parse_data_file(path, regenerated)
     except _MALFORMED_ERRORS:
         return fault(path, "malformed", key=path.rpartition(".")[2])
     difference = next(_iter_differences(actual, recomputed, ""), None)

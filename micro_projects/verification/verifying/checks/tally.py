@@ -124,7 +124,9 @@ def _check_council_result(
     case: VerificationRun, agendas: Agendas, code: str, entries: _RoundEntries
 ) -> Iterator[ReportLine]:
     """Compare a result notice with the council's votes, the frozen costs and the adopted totals."""
-    frozen, adopted, result = entries.frozen, entries.adopted, entries.result
+    frozen = entries.frozen
+    adopted = entries.adopted
+    result = entries.result
     assert frozen is not None and adopted is not None and result is not None
     costs, published_costs = (
         {
@@ -163,7 +165,8 @@ def _compare_result(
 ) -> Iterator[ReportLine]:
     """Compare every published figure about a round's result with the recount `expected`."""
     if entries.counted is not None:
-        facts, where = entries.counted.facts, entries.counted.where
+        facts = entries.counted.facts
+        where = entries.counted.where
         result = strict_json.mapping(facts, "result")
         yield from _check_figure(
             where, code, "ballots", strict_json.number(facts, "ballots"), expected.ballots
@@ -179,13 +182,15 @@ def _compare_result(
                 where, code, "least", score, None if min_score is None else str(min_score)
             )
     if entries.adopted is not None:
-        facts, where = entries.adopted.facts, entries.adopted.where
+        facts = entries.adopted.facts
+        where = entries.adopted.where
         yield from _check_figure(
             where, code, "winners", strict_json.number(facts, "winners"), len(expected.winners)
         )
         yield from _check_figure(where, code, "spent", strict_json.number(facts, "spent"), expected.spent)
     assert entries.result is not None and entries.frozen is not None and entries.frozen.facts is not None
-    facts, where = entries.result.facts, entries.result.where
+    facts = entries.result.facts
+    where = entries.result.where
     yield from _check_figure(where, code, "ballots", facts and facts.get("ballots"), expected.ballots)
     yield from _check_figure(
         where, code, "frozen_hash", facts and facts.get("frozen_hash"), entries.frozen.facts.get("hash")

@@ -62,7 +62,8 @@ class FactRenderer:
 
     def render_record(self, facts: Mapping[str, Any]) -> str:
         """Return HTML for every non-empty fact: plain values first, then nested records and lists."""
-        lines, sections = [], []
+        lines = []
+        sections = []
         for key in sorted(facts, key=self._rank_key):
             value = facts[key]
             if not isinstance(value, RedactedText) and value in (None, "", [], {}):
@@ -72,7 +73,8 @@ class FactRenderer:
             elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
                 sections.append(self._render_rows(key, value))
             else:
-                label, text = self._find_label(key), self.format_value(key, value)
+                label = self._find_label(key)
+                text = self.format_value(key, value)
                 lines.append(f"<div><dt>{escape(label)}</dt><dd>{escape(text)}</dd></div>")
         return (f"<dl>{''.join(lines)}</dl>" if lines else "") + "".join(sections)
 

@@ -211,7 +211,8 @@ def _render_postings(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str
             accounts = [
                 escape(vocabulary.get(f"code:from:{posting[end]}", posting[end])) for end in ("from", "to")
             ]
-            number, amount = int(posting["number"]), format_money(posting["fen"])
+            number = int(posting["number"])
+            amount = format_money(posting["fen"])
             rows.setdefault(
                 number,
                 [str(number), format_instant(disclosure.issued_at), *accounts, amount, disclosure.link],

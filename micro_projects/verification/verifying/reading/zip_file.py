@@ -28,10 +28,15 @@ _LOCATOR = struct.Struct("<4sLQL")
 _END64 = struct.Struct("<4sQ2H2L4Q")
 _CENTRAL = struct.Struct("<4s6H3L5H2L")
 _LOCAL = struct.Struct("<4s5H3L2H")
-_STORED, _DEFLATED = 0, 8
+_STORED = 0
+_DEFLATED = 8
 _ENCRYPTED = 0x0001 | 0x0040 | 0x2000
-_UNIX, _KIND, _LINK, _REGULAR = 3, 0o170000, 0o120000, 0o100000
-_FULL16, _FULL32 = 0xFFFF, 0xFFFFFFFF
+_UNIX = 3
+_KIND = 0o170000
+_LINK = 0o120000
+_REGULAR = 0o100000
+_FULL16 = 0xFFFF
+_FULL32 = 0xFFFFFFFF
 
 
 class _CentralDirectory(NamedTuple):
@@ -119,10 +124,12 @@ class ZipFiles:
         if directory.size > MOST_DIRECTORY:
             raise Unreadable(self.name, "list_too_long", most=MOST_DIRECTORY)
         self._file.seek(directory.offset)
-        inventory, members = FileInventory(self.name), dict[str, _Member]()
+        inventory = FileInventory(self.name)
+        members = dict[str, _Member]()
         member_count = compressed_total = 0
         for member in self._walk(self._file.read(directory.size), directory.files):
-            member_count, compressed_total = member_count + 1, compressed_total + member.packed + _LOCAL.size
+            member_count = member_count + 1
+            compressed_total = compressed_total + member.packed + _LOCAL.size
             if compressed_total > length:  # overlapping files: a ZIP bomb with a normal ratio
                 raise Unreadable(self.name, "bomb")
             path = self._path(member)

@@ -58,7 +58,8 @@ def iter_budget_levels(run: RunFunction, first: Fraction, step: Fraction, since:
     current_run = run(first + since * step)
     assert current_run is not None
     yield Level(since, since, current_run)
-    raises, stride = since, 1
+    raises = since
+    stride = 1
     patience = cooldown = 1
     while current_run.short:
         next_run = run(first + (raises + stride) * step, lower=current_run, prove=stride > 1)

@@ -26,7 +26,8 @@ class Electorate:
     @classmethod
     def of(cls, data: RoundData, rule: Rule) -> Electorate:
         """Extract the voter count, integer costs and exclusive groups from `data` and `rule`."""
-        unit, groups = data.step, rule.groups()
+        unit = data.step
+        groups = rule.groups()
         return cls(
             data.cast,
             unit,

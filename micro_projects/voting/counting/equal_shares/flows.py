@@ -48,7 +48,8 @@ def flows(counted: Count) -> dict[str, SupporterFunds]:
     """
     replay = _Replay.of(counted)
     *_, run = replay.runs()
-    unit, flows_by_project = replay.shares.electorate.unit, {}
+    unit = replay.shares.electorate.unit
+    flows_by_project = {}
     for index, project in enumerate(counted.data.projects):
         votes = replay.shares.votes(index)
         paid = tuple(amount * unit for amount in run.paid(index))

@@ -95,7 +95,8 @@ class Method:
         """Return whether two projects share a supporter or an exclusive group, so that buying one may affect the
         other.
         """
-        groups, backers = self.shares.electorate.groups, self.shares.backers
+        groups = self.shares.electorate.groups
+        backers = self.shares.backers
         if not set(groups.get(one, ())).isdisjoint(groups.get(two, ())):
             return True
         return not set(backers[one]).isdisjoint(backers[two])
@@ -128,14 +129,16 @@ class Method:
         """Return the first per-voter budget and its increment for Equal Shares with stepwise raising (Add1), in the
         integer cost unit.
         """
-        rounding_unit, unit = Fraction(self.standing.rule.whole), self.shares.electorate.unit
+        rounding_unit = Fraction(self.standing.rule.whole)
+        unit = self.shares.electorate.unit
         return floor(self._share / rounding_unit) * rounding_unit / unit, Fraction(self.step) / unit
 
     def within(self, projects: Sequence[int]) -> bool:
         """Return whether the purchases fit the budget; only the last may exceed it, by at most the overshoot
         allowance.
         """
-        budget, overshoot = self.standing.data.budget, self.standing.rule.overshoot
+        budget = self.standing.data.budget
+        overshoot = self.standing.rule.overshoot
         costs = [self.standing.data.projects[index].cost for index in projects]
         spent = sum(costs)
         return spent <= budget or (spent <= budget + overshoot * budget and spent - costs[-1] <= budget)
@@ -272,12 +275,14 @@ def _build_trace(method: Method, outcome: Outcome) -> Trace:
     """Build the record of an Equal Shares count (per-voter budget, purchases, raises, greedy completion), with
     amounts converted back to the round's unit.
     """
-    unit, result = method.shares.electorate.unit, outcome.found
+    unit = method.shares.electorate.unit
+    result = outcome.found
     costs = [project.cost for project in method.standing.data.projects]
 
     def to_purchase(bought: RunPurchase) -> Purchase:
         """Convert an internal purchase record to a `Purchase` in the round's own currency units."""
-        cost, price = costs[bought.project], bought.price * unit
+        cost = costs[bought.project]
+        price = bought.price * unit
         name = method.standing.data.projects[bought.project].id
         rho = price / cost if cost else Fraction(0)
         return Purchase(name, cost, rho, price, bought.full, bought.part)

@@ -97,7 +97,8 @@ class Shares:
         if data.form == "points":
             points = chain.from_iterable(ballot.points for ballot, _ in data.ballots)
             has_points = np.fromiter((amount > 0 for amount in points), np.bool_, len(projects))
-            projects, ballots = projects[has_points], ballots[has_points]
+            projects = projects[has_points]
+            ballots = ballots[has_points]
         supports = np.zeros((len(data.projects), count), np.bool_)
         supports[projects, ballots] = True
         weights = np.fromiter(map(itemgetter(1), data.ballots), np.float64, count)
@@ -140,7 +141,8 @@ class _FloatRun(Run):
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
         self.shares = shares
         count = len(shares.weights)
-        self.start, self.denominator = start.numerator, start.denominator
+        self.start = start.numerator
+        self.denominator = start.denominator
         self.unit_slip = 2 * ULP * float(start)
         self.slip = self.unit_slip
         self.money: Floats = np.full(count, float(start))
@@ -175,7 +177,8 @@ class _FloatRun(Run):
         sums = weights * balances
         if not self._affordable(cost, active, float(sums.sum())):
             return None
-        price, votes = float(cost), self.votes[project]
+        price = float(cost)
+        votes = self.votes[project]
         cutoff = float(known) * price * NEAR
         poor = balances < cutoff
         poor_count = _sum_masked(weights, poor)
@@ -191,7 +194,8 @@ class _FloatRun(Run):
             low = max(known, low)
             if low > ceiling:
                 return PriceBounds(project, low, inf, floor=floor)
-            previous_count, previous_cutoff = poor_count, cutoff
+            previous_count = poor_count
+            previous_cutoff = cutoff
             cutoff = max(cutoff, voter_price + error)
             poor = balances < cutoff
             poor_count = _sum_masked(weights, poor)
@@ -226,7 +230,8 @@ class _FloatRun(Run):
         balances = self.money[active[0]]
         if 4 * np.count_nonzero(balances) < 3 * len(balances):
             nonzero = np.flatnonzero(balances)
-            weights, balances = active[1][nonzero], balances[nonzero]
+            weights = active[1][nonzero]
+            balances = balances[nonzero]
             active = self.living[project] = (active[0][nonzero], weights, float(weights.sum()))
         return active, balances
 

@@ -84,7 +84,8 @@ class ParallelRuns:
         self.unit = float(electorate.unit)
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
         self.votes = [float(shares.votes(project)) for project in self.open]
-        self.weights, self.backers = shares.weights, [shares.backers[project] for project in self.open]
+        self.weights = shares.weights
+        self.backers = [shares.backers[project] for project in self.open]
         self.supports = np.zeros((len(self.open), len(self.weights)), dtype=np.bool_)
         for line, rows in zip(self.supports, self.backers, strict=True):
             line[rows] = True
@@ -108,16 +109,20 @@ class ParallelRuns:
         """
         purchase_counts = np.array([len(run.projects) for run in without])
         purchased = np.arange(purchase_counts.max() + 1) < purchase_counts[:, None]
-        lines, (prices, errors) = np.zeros(purchased.shape, dtype=np.intp), np.zeros((2, *purchased.shape))
+        lines = np.zeros(purchased.shape, dtype=np.intp)
+        (prices, errors) = np.zeros((2, *purchased.shape))
         lines[purchased] = [self.lines[bought] for run in without for bought in run.projects]
         prices[purchased] = [price for run in without for price in run.prices]
         errors[purchased] = [error for run in without for error in run.errors]
-        cost, rows = self.costs[self.lines[project]], self.backers[self.lines[project]]
+        cost = self.costs[self.lines[project]]
+        rows = self.backers[self.lines[project]]
         min_prices = np.maximum(prices - errors, 0) / self.unit
         max_prices = (prices + errors) / self.unit / np.maximum(self.costs[lines], 1) * cost / NEAR
         richest = np.array([float(start) for start in starts]) * (1 + 8 * (purchase_counts + 1) * ULP)
-        balances, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
-        weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~purchased
+        balances = np.repeat(richest[:, None], len(rows), axis=1)
+        supports = self.supports[:, rows]
+        weights = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP)
+        reached = ~purchased
         # Otherwise there are too few supporters, however rich.
         may_afford = (max_prices * weights.sum() >= cost).any(axis=0)
         for turn in range(purchase_counts.max()):
@@ -189,11 +194,13 @@ class ParallelRuns:
         balances.clip(LEAST, np.inf, out=balances)
         balances *= has_balance
         unbought = self.out @ taken == 0
-        voters, open_lines = np.zeros(unbought.shape), unbought.any(axis=1)
+        voters = np.zeros(unbought.shape)
+        open_lines = unbought.any(axis=1)
         voters[open_lines] = (self.supports[open_lines] * self.weights) @ has_balance.astype(np.float64).T
         with np.errstate(divide="ignore"):
             low = np.where(unbought, NEAR / voters, np.inf)
-        rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
+        rounding = 2 * ULP * float(starts.max())
+        unsure = np.zeros(len(starts), dtype=np.bool_)
         return _RunStates(
             balances, balance_error, rounding, unbought, low, self.costs @ taken, unsure, ~unsure, bought
         )
@@ -215,12 +222,14 @@ class ParallelRuns:
         """
         (overspent,) = (table.spent * NEAR > spending_limit).nonzero()
         if len(overspent):
-            table.unsure[overspent[0] + 1 :], table.low[:, overspent[0] + 1 :] = True, np.inf
+            table.unsure[overspent[0] + 1 :] = True
+            table.low[:, overspent[0] + 1 :] = np.inf
         possible = np.isfinite(table.low)
         within_budget = (table.spent + self.costs @ possible <= budget * NEAR) & ~table.unsure
         short = self.alone @ (table.left & ~possible)
         (skippable,) = ((within_budget & short)[:-1] & within_budget[1:]).nonzero()
-        table.whole[skippable], table.low[:, skippable] = False, np.inf
+        table.whole[skippable] = False
+        table.low[:, skippable] = np.inf
 
     def _buy(self, table: _RunStates) -> None:
         """Make the next purchase in every parallel Equal Shares run.
@@ -228,7 +237,8 @@ class ParallelRuns:
         A run ends if it has none, or none that floats can decide.
         """
         voter_price, error = np.zeros((2, *table.low.shape))
-        high, best_high = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
+        high = np.full(table.low.shape, np.inf)
+        best_high = np.full(len(table.slip), float_info.max)
         lowest = table.low.min(axis=1)
         for line in np.argsort(lowest)[: np.isfinite(lowest).sum()].tolist():
             (columns,) = (table.low[line] <= best_high).nonzero()
@@ -244,7 +254,8 @@ class ParallelRuns:
         table.unsure |= too_close.any(axis=0)
         buys &= ~table.unsure
         table.low[:, ~buys] = np.inf
-        voter_price, error = np.where(buys, voter_price[cheapest], 0), np.where(buys, error[cheapest], 0)
+        voter_price = np.where(buys, voter_price[cheapest], 0)
+        error = np.where(buys, error[cheapest], 0)
         table.slip = (table.slip + error) * (1 + 4 * ULP) + table.rounding
         for line in set(first[buys].tolist()):
             (columns,) = (buys & (first == line)).nonzero()
@@ -277,13 +288,12 @@ class ParallelRuns:
         at price `voter_price`, and exclude that project's group.
         """
         excluded = self.out[:, lines] & buys
-        table.left[excluded], table.low[excluded] = False, np.inf
+        table.left[excluded] = False
+        table.low[excluded] = np.inf
         table.spent += self.costs[lines] * buys
-        prices, errors, line_numbers = (
-            (voter_price * self.unit).tolist(),
-            (error * self.unit).tolist(),
-            lines.tolist(),
-        )
+        prices = (voter_price * self.unit).tolist()
+        errors = (error * self.unit).tolist()
+        line_numbers = lines.tolist()
         for column in np.flatnonzero(buys).tolist():
             table.bought[column].append((self.open[line_numbers[column]], prices[column], errors[column]))
 
@@ -296,23 +306,31 @@ class ParallelRuns:
         Returns None once the price per unit of cost exceeds `ceiling` in every run. Uses Newton's method from
         below, and raises the lower bounds in `table.low`.
         """
-        balances, balance_error = table.money.take(self._places(line, columns)), table.slip[columns]
-        weights, votes, cost = self.weights[self.backers[line]], self.votes[line], float(self.costs[line])
+        balances = table.money.take(self._places(line, columns))
+        balance_error = table.slip[columns]
+        weights = self.weights[self.backers[line]]
+        votes = self.votes[line]
+        cost = float(self.costs[line])
         rounding = 2 * (len(weights) + 8) * ULP * cost
         known_low = table.low[line][columns]
-        cutoff, previous_counts, above_ceiling = known_low * (cost * NEAR), b"", False
+        cutoff = known_low * (cost * NEAR)
+        previous_counts = b""
+        above_ceiling = False
         while True:
             poor = (balances < cutoff[:, None]).astype(np.float64)
             poor_count = poor @ weights
             if poor_count.tobytes() == previous_counts:
                 break
             poor *= balances
-            poor_total, rich_count, previous_counts = poor @ weights, votes - poor_count, poor_count.tobytes()
+            poor_total = poor @ weights
+            rich_count = votes - poor_count
+            previous_counts = poor_count.tobytes()
             voter_price = (cost - poor_total) / rich_count
             cutoff = np.fmax(cutoff, voter_price)
             if above_ceiling := not np.count_nonzero(voter_price * (NEAR / cost) <= ceiling):
                 break
-        uncertainty, equal_rho = poor_count * balance_error + rounding, 1 / rich_count
+        uncertainty = poor_count * balance_error + rounding
+        equal_rho = 1 / rich_count
         low = np.where(poor_total, (cost - poor_total - uncertainty) * equal_rho * (NEAR / cost), equal_rho)
         table.low[line][columns] = np.fmax(known_low, low)
         if above_ceiling:

@@ -85,15 +85,18 @@ class _ExactRun(Run):
         Poorest first, supporters pay all they have while that is less than an equal split of the remaining cost.
         """
         cost = self.costs[project]
-        backers, weights = self.shares.backers[project], self.shares.weights
+        backers = self.shares.backers[project]
+        weights = self.shares.weights
         if not cost:
             return PriceBounds(project, Fraction(0), Fraction(0), exact=Fraction(0))
         if sum(self.left[row] * weights[row] for row in backers) < cost:
             return None
-        remaining_cost, payers = Fraction(cost), sum(weights[row] for row in backers)
+        remaining_cost = Fraction(cost)
+        payers = sum(weights[row] for row in backers)
         has_partial_payers = False
         for number in sorted(backers, key=self.left.__getitem__):
-            balance, weight = self.left[number], weights[number]
+            balance = self.left[number]
+            weight = weights[number]
             if balance * payers >= remaining_cost:
                 break
             has_partial_payers = has_partial_payers or balance > 0
@@ -115,7 +118,8 @@ class _ExactRun(Run):
         full_payers = partial_payers = 0
         payments = {}
         for number in self.shares.backers[look.project]:
-            balance, weight = self.left[number], self.shares.weights[number]
+            balance = self.left[number]
+            weight = self.shares.weights[number]
             full_payers += weight if balance >= price else 0
             partial_payers += weight if 0 < balance < price else 0
             payments[number] = min(balance, price)
@@ -139,7 +143,8 @@ class _ExactRun(Run):
 
     def paid(self, project: int) -> list[Fraction]:
         """Return the total that the project's supporters paid towards each purchase so far."""
-        backers, weights = self.shares.backers[project], self.shares.weights
+        backers = self.shares.backers[project]
+        weights = self.shares.weights
         return [
             sum((payment.get(row, Fraction(0)) * weights[row] for row in backers), Fraction(0))
             for payment in self.payments

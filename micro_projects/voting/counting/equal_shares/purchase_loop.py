@@ -167,7 +167,9 @@ class Run(ABC):
         exclusive groups.
         """
         self.course = SharesRun(start)
-        self.costs, self.rank, self.groups = costs, rank, groups
+        self.costs = costs
+        self.rank = rank
+        self.groups = groups
         self.taken: dict[str, int] = {}
         self.known: dict[int, Bound] = {}
         self.heap: list[tuple[Bound, int]] = []

@@ -224,10 +224,8 @@ def _find_displaced_projects(
     """
     winners = frozenset(trial.outcome.winners)
     tied = reordered | _find_tied_projects(scored, trial.outcome)
-    used_order, trial_order = (
-        sorted(tied, key=trials.rank.__getitem__),
-        sorted(tied, key=trial.rank.__getitem__),
-    )
+    used_order = sorted(tied, key=trials.rank.__getitem__)
+    trial_order = sorted(tied, key=trial.rank.__getitem__)
     moved = {left for left, right in zip(used_order, trial_order, strict=True) if left != right}
     if moved <= reordered or winners == trials.used:
         return set()
@@ -262,7 +260,8 @@ def _build_tie_report(
     """Build the report of a tie that mattered: the projects `indexes` in the order used and in that of the recount
     `trial`, with what each order funds.
     """
-    projects, draw_ranks = scored.data.projects, scored.ties.lot
+    projects = scored.data.projects
+    draw_ranks = scored.ties.lot
     names = {projects[index].id for index in indexes}
     affected = names | (set(outcome.winners) ^ set(trial.outcome.winners))
     rho = trial.choices[0].rho

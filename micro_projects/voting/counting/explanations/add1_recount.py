@@ -49,7 +49,8 @@ class BalanceBounds(VoterBalances):
         """Compute upper bounds on the balances of the voters `who` before each Equal Shares purchase, from the
         per-voter budget `start`.
         """
-        self.who, self.start = who, start
+        self.who = who
+        self.start = start
         self.has = np.full((len(purchases) + 1, len(who.weights)), float(start) * (1 + NEAR))
         for t, bought in enumerate(purchases):
             rows = who.of[bought.project]
@@ -103,7 +104,10 @@ class Add1Recounter:
 
         `backing` and `who` index the supporters. The original count chose `winners` after `raises` increments.
         """
-        self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
+        self._backing = backing
+        self._who = who
+        self._winners = winners
+        self._raises = raises
         self._standing = backing.standing
         self._open = [project for project in self._standing.data.projects if not project.withdrawn]
         self._all = LevelCache(
@@ -126,12 +130,15 @@ class Add1Recounter:
         """Return the final step and purchases of an Equal Shares recount with a rising per-voter budget (Add1),
         evaluating in batches only the steps at which the changed project may be bought.
         """
-        levels, pending_steps, last = self._without(project), list[int](), 0
+        levels = self._without(project)
+        pending_steps = list[int]()
+        last = 0
         # It often stops where this project's previous recount did.
         likely_stop = self._ended.get(project.id, self._raises) + 1
         baseline = PurchasesWithoutProject(self._standing.places[project.id], levels.buys)
         for level in levels:
-            may_buy, last = self._may_buy(level, project, extra_voters), level.first + len(level.buys) - 1
+            may_buy = self._may_buy(level, project, extra_voters)
+            last = level.first + len(level.buys) - 1
             bought = level.buys[0].projects
             overspends = not may_buy and level.first > 0 and not runner.within(bought)
             if may_buy:
@@ -139,7 +146,8 @@ class Add1Recounter:
             if pending_steps and (overspends or len(pending_steps) >= MANY or last >= likely_stop):
                 if stop := runner.among(pending_steps, baseline):
                     return stop
-                pending_steps, likely_stop = [], last + FEW if last >= likely_stop else likely_stop
+                pending_steps = []
+                likely_stop = last + FEW if last >= likely_stop else likely_stop
             if overspends:
                 return Add1Stop(level.first - 1, runner.at(level.first - 1, baseline), bought)
             if not pending_steps and len(level.buys) == LONG and (far_step := runner.leap(last, baseline)):
@@ -195,19 +203,16 @@ class Add1Recounter:
 
         Uses prices from the range's lowest budget and balances from its highest, so the bound holds throughout.
         """
-        data, indexes, poorest, richest = (
-            self._standing.data,
-            self._standing.places,
-            level.buys[0],
-            level.buys[-1],
-        )
+        data = self._standing.data
+        indexes = self._standing.places
+        poorest = level.buys[0]
+        richest = level.buys[-1]
         purchases = []
         for t, index in enumerate(richest.projects):
-            candidate, max_price = data.projects[index], (poorest.prices[t] + poorest.errors[t]) * (1 + NEAR)
-            rho, price = (
-                max_price / candidate.cost if candidate.cost else 0,
-                max(richest.prices[t] - richest.errors[t], 0),
-            )
+            candidate = data.projects[index]
+            max_price = (poorest.prices[t] + poorest.errors[t]) * (1 + NEAR)
+            rho = max_price / candidate.cost if candidate.cost else 0
+            price = max(richest.prices[t] - richest.errors[t], 0)
             purchases.append(Purchase(candidate.id, candidate.cost, Fraction(rho), Fraction(price), 0, 0))
         what_if = SharesWhatIf(
             self._standing, BalanceBounds(self._who, level.richest, purchases), tuple(purchases)
@@ -232,8 +237,11 @@ class Add1StepRunner:
 
     def __init__(self, method: Method) -> None:
         """Prepare to run the Equal Shares variant `method` at chosen steps of its rising per-voter budget (Add1)."""
-        self._shares, self._rank = method.shares, method.ranks()
-        self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
+        self._shares = method.shares
+        self._rank = method.ranks()
+        self._run = method.runs(self._rank)
+        self._starts = method.starts()
+        self.within = method.within
         budget = method.standing.data.budget / method.shares.electorate.unit
         self._budget = float(budget), float(budget * (1 + method.standing.rule.overshoot))
         self._known: dict[int, RunPurchases] = {}
@@ -340,8 +348,11 @@ class Add1StepRunner:
         A project cannot be bought until its supporters' starting budgets cover its cost. If only projects with very
         few supporters remain, that is thousands of steps away.
         """
-        electorate, votes, (first, step) = self._shares.electorate, self._shares.votes, self._starts
-        bought, groups = set(self._found(raises, without).projects), electorate.groups
+        electorate = self._shares.electorate
+        votes = self._shares.votes
+        (first, step) = self._starts
+        bought = set(self._found(raises, without).projects)
+        groups = electorate.groups
         taken_groups = {group for project in bought for group in groups.get(project, ())}
         unaffordable = [
             project
@@ -378,7 +389,9 @@ class LevelCache:
         """Create a lazy cache over `levels`, the ranges of per-voter budgets that give the same Equal Shares
         purchases.
         """
-        self._levels, self._found, self.buys = levels, list[BudgetLevel](), list[RunPurchases]()
+        self._levels = levels
+        self._found = list[BudgetLevel]()
+        self.buys = list[RunPurchases]()
 
     def __iter__(self) -> Iterator[BudgetLevel]:
         """Yield the ranges of per-voter budgets with the same Equal Shares purchases, computing and caching them as

@@ -122,7 +122,11 @@ class _Recounts:
 
         `least` maps a ballot count to the score threshold; `between` is called between recounts.
         """
-        self.data, self.rule, self.ties, self.least, self.between = data, rule, ties, least, between
+        self.data = data
+        self.rule = rule
+        self.ties = ties
+        self.least = least
+        self.between = between
         self.base = self._counted(data)
 
     def of(self, assignment: Assignment) -> Count:
@@ -157,7 +161,8 @@ def _count_multisets(kinds: int, size: int) -> int:
 
 def _count_possible_ballots(bounds: ScoreBounds) -> int:
     """Return an upper bound on the number of different valid ballots."""
-    project_count, allowed = len(bounds.choosable), bounds.allowed
+    project_count = len(bounds.choosable)
+    allowed = bounds.allowed
     if bounds.data.form == "points":
         return comb(project_count + allowed.points, allowed.points) - 1
     if bounds.data.form == "ranked":

@@ -66,12 +66,14 @@ class WhatIf:
         `contest` lists the projects in rank order and `purses` the budget state before each and at the end. `least`
         is the score threshold; `choosing` means that each extra point is also an extra voter.
         """
-        self.standing, self.least = standing, least
+        self.standing = standing
+        self.least = least
         self.step = standing.data.step
         self._choosing = choosing or standing.data.form == "approval"
         self._others = count_non_supporters(standing.data) if self._choosing else {}
         self._terms = terms
-        self._contest, self._purses = list(contest), list(purses)
+        self._contest = list(contest)
+        self._purses = list(purses)
         self._keys = [self.standing.key(project) for project in self._contest]
         self._places = {project.id: position for position, project in enumerate(self._contest)}
 
@@ -80,7 +82,8 @@ class WhatIf:
         position = self._places.get(project.id)
         if position is None:  # Withdrawn or below the threshold, so never considered.
             return PassWithoutProject(self._terms, self._keys, self._purses)
-        before, after = self._purses[: position + 1], self._purses[position + 2 :]
+        before = self._purses[: position + 1]
+        after = self._purses[position + 2 :]
         if self._purses[position + 1] is not self._purses[position]:  # Its step changed the budget state.
             after = spend(self._purses[position], self._terms, self._contest[position + 1 :])[1][1:]
         return PassWithoutProject(
@@ -125,7 +128,8 @@ class WhatIf:
         if project.withdrawn or (self.least is not None and self.standing.scores[project.id] < self.least):
             return None
         start = others.purses[0]
-        low, high = 0, int((start.remaining + start.allowance) // self.step) + 1
+        low = 0
+        high = int((start.remaining + start.allowance) // self.step) + 1
         # Bisect: a lower cost never ranks later or needs more. Funded at low, not at high.
         while high - low > 1:
             middle = (low + high) // 2

@@ -55,10 +55,12 @@ class VoterBalances:
         """Compute the balances of the voters `who` before each Equal Shares purchase, from the per-voter budget
         `start`.
         """
-        self.who, self.start = who, start
+        self.who = who
+        self.start = start
         self.prices = [purchase.price for purchase in purchases]
         self.near = NEAR * max(float(start), 1e-300)
-        rows, count = len(who.weights), len(purchases)
+        rows = len(who.weights)
+        count = len(purchases)
         self.paid = np.zeros((rows, count), dtype=np.int64)
         """Whether each row's voters supported, and so paid for, each purchase."""
         self.has = np.empty((count + 1, rows))
@@ -71,7 +73,8 @@ class VoterBalances:
         """Store the voters' balances after Equal Shares purchase `t`, charging the ballots `rows` the price;
         near-zero cases are decided exactly.
         """
-        self.has[t + 1], self.gone[t + 1] = self.has[t], self.gone[t]
+        self.has[t + 1] = self.has[t]
+        self.gone[t + 1] = self.gone[t]
         self.paid[rows, t] = 1
         balances = self.has[t, rows] - price
         emptied = balances < -self.near
@@ -105,11 +108,13 @@ class VoterBalances:
 
         If `most` is None, returns their total balance and False.
         """
-        balances, full_price = self.has[t, rows], Fraction(0)
+        balances = self.has[t, rows]
+        full_price = Fraction(0)
         if most is None:
             full = np.zeros(len(rows), dtype=bool)
         else:
-            full, full_price = self._at_least(t, rows, balances, most), most
+            full = self._at_least(t, rows, balances, most)
+            full_price = most
         partial = ~full & ~self.gone[t, rows]
         voters = weights[partial]
         total = full_price * int(weights[full].sum()) + self.start * int(voters.sum())
@@ -127,14 +132,16 @@ class VoterBalances:
         """
         if not cost:
             return Fraction(0)
-        balances, target = self.has[t, rows], float(cost)
+        balances = self.has[t, rows]
+        target = float(cost)
         total = float((balances * weights).sum())
         if total < target * (1 - NEAR) - self.near:
             return None
         if total < target * (1 + NEAR) + self.near and self.pool(t, rows, weights, None)[0] < cost:
             return None
         order = np.argsort(balances)
-        balances, counts = balances[order], weights[order]
+        balances = balances[order]
+        counts = weights[order]
         remaining_voters = np.cumsum(counts[::-1])[::-1]
         raised_at_balance = (
             np.cumsum(balances * counts) - balances * counts + balances * remaining_voters
@@ -185,7 +192,8 @@ class VoterBalances:
         cutoff = self.has[t, rows[index]]
         near_cutoff = np.flatnonzero(np.abs(self.has[t, rows] - cutoff) <= self.near)
         if len(near_cutoff) > 1:
-            first, last = int(near_cutoff[0]), int(near_cutoff[-1]) + 1
+            first = int(near_cutoff[0])
+            last = int(near_cutoff[-1]) + 1
             sorted_rows = sorted(rows[first:last].tolist(), key=self._falling(t), reverse=True)
             rows = rows.copy()
             rows[first:last] = sorted_rows

@@ -79,9 +79,13 @@ class SharesRecounter:
 
         `who` gives each project's supporters and `money` their balances; `between` is called between recounts.
         """
-        self.counted, self.trace, self.who, self.money = counted, trace, who, money
+        self.counted = counted
+        self.trace = trace
+        self.who = who
+        self.money = money
         self.standing = counted.standing
-        self.rising, self.completed = trace.step is not None, trace.completion is not None
+        self.rising = trace.step is not None
+        self.completed = trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
         self._backing = SupporterIndex(self.standing, who)
         self._levels = Add1Recounter(self._backing, who, counted.winners, trace.raises)
@@ -98,7 +102,8 @@ class SharesRecounter:
             return self._as_it_was
         scored = replace_project(self._backing.standing, project, replace(project, withdrawn=True))
         shares = self._backing.shares(scored)
-        unit, rank = shares.electorate.unit, Method(scored, shares, self.rising, self.completed).ranks()
+        unit = shares.electorate.unit
+        rank = Method(scored, shares, self.rising, self.completed).ranks()
         shares_run = shares.run(voter_budget / unit, rank)
         assert shares_run is not None
         purchases = tuple(
@@ -177,7 +182,8 @@ class SharesRecounter:
         method = Method(scored, shares, self.rising, self.completed)
         if not self.rising:
             return Recount(project.id in method.outcome(method.ranks()).winners, self.trace.start, 0)
-        result, (first, step) = self._levels.count(method, project, extra_voters), method.starts()
+        result = self._levels.count(method, project, extra_voters)
+        (first, step) = method.starts()
         start = (first + result.raises * step) * shares.electorate.unit
         return Recount(
             method.funds(project, result.bought), start, _compute_overspend(scored, result.beyond, project)
@@ -259,7 +265,8 @@ def _search_highest_cost(
 
     `guess` is the first guess.
     """
-    step, budget = recounter.counted.data.step, recounter.counted.data.budget
+    step = recounter.counted.data.step
+    budget = recounter.counted.data.budget
     own_cost = int(project.cost / step)
     # More than the budget can ever pay.
     upper_limit = int((budget + recounter.counted.rule.overshoot * budget) / step) + 1
@@ -286,7 +293,8 @@ def _search_fewest_supporters(recounter: SharesRecounter, project: Project, run:
     """Find by recounting a number of extra supporters with which Equal Shares with a rising per-voter budget (Add1)
     funds the project and one fewer does not; None if none is found.
     """
-    by_purchase, estimate = run.purchases.more(project), _find_fewest_supporters(run, project)
+    by_purchase = run.purchases.more(project)
+    estimate = _find_fewest_supporters(run, project)
     moment = by_purchase.moment if by_purchase and by_purchase.voters == estimate else len(run.money.has) - 1
     available_voters = int(recounter.who.weights[recounter.who.free(project.id)].sum())
 
@@ -294,13 +302,18 @@ def _search_fewest_supporters(recounter: SharesRecounter, project: Project, run:
         """Return whether the project is still unfunded with this many extra supporters."""
         return not recounter.with_voters(project, run, moment, voters).funded
 
-    low, high, guess = 0, available_voters + 1, estimate or available_voters
+    low = 0
+    high = available_voters + 1
+    guess = estimate or available_voters
     stride = guess // 3 + 1  # Buying it ends Add1 sooner, so it typically needs about a third more.
     while low < guess < high:
         if is_unfunded(guess):
-            low, guess, stride = guess, guess + stride, stride * 2
+            low = guess
+            guess = guess + stride
+            stride = stride * 2
         else:
-            high, guess = guess, guess - 1 if guess == estimate else low
+            high = guess
+            guess = guess - 1 if guess == estimate else low
     needed = _bisect_boundary(is_unfunded, low, high) + 1
     return needed if needed <= available_voters else None
 
@@ -323,7 +336,8 @@ def _find_boundary(
         if guess > low:
             is_true, recount = predicate(guess)
             if not is_true:
-                high, guess = guess, suggest(guess, recount)
+                high = guess
+                guess = suggest(guess, recount)
                 continue
             low = guess
         if low + 1 == high:
@@ -331,7 +345,8 @@ def _find_boundary(
         is_true, recount = predicate(low + 1)
         if not is_true:
             return low
-        low, guess = low + 1, suggest(low + 1, recount)
+        guess = suggest(low + 1, recount)
+        low = low + 1
     return _bisect_boundary(lambda middle: predicate(middle)[0], low, high)
 
 

@@ -41,7 +41,9 @@ class SharesWhatIf:
 
     def __init__(self, standing: ScoredRound, money: VoterBalances, purchases: tuple[Purchase, ...]) -> None:
         """Prepare what-if queries on an Equal Shares run, given its `purchases` and the voters' balances (`money`)."""
-        self._standing, self._money, self._purchases = standing, money, purchases
+        self._standing = standing
+        self._money = money
+        self._purchases = purchases
         self._step = standing.data.step
         self._groups = standing.rule.groups()
         self._projects = {project.id: project for project in standing.data.projects}
@@ -82,7 +84,8 @@ class SharesWhatIf:
         step_count = self._moments(project)
         balances = self._money.has[:step_count, rows]
         order = np.argsort(balances, axis=1)
-        balances, counts = np.take_along_axis(balances, order, axis=1), weights[order]
+        balances = np.take_along_axis(balances, order, axis=1)
+        counts = weights[order]
         paid = np.cumsum(balances * counts, axis=1)
         richer_voters = counts.sum(axis=1, keepdims=True) - np.cumsum(counts, axis=1)
         max_costs = paid[
@@ -118,12 +121,15 @@ class SharesWhatIf:
 
         They come from voters who did not name it. None if even all of them would not do.
         """
-        voter_balances, cost = self._money, project.cost
+        voter_balances = self._money
+        cost = project.cost
         rows = voter_balances.who.of[project.id]
-        weights, non_supporters = voter_balances.who.weights[rows], voter_balances.who.free(project.id)
+        weights = voter_balances.who.weights[rows]
+        non_supporters = voter_balances.who.free(project.id)
         available_voters = int(voter_balances.who.weights[non_supporters].sum())
         lower_bounds = self._fewest(project, rows, weights, non_supporters)
-        best, moment = available_voters + 1, -1
+        best = available_voters + 1
+        moment = -1
         for t in np.argsort(lower_bounds, kind="stable").tolist():
             if lower_bounds[t] >= best:
                 break
@@ -143,7 +149,8 @@ class SharesWhatIf:
 
             needed = _find_first_false(is_unbought, max(1, int(lower_bounds[t])), best)
             if needed < best:
-                best, moment = needed, t
+                best = needed
+                moment = t
         return ExtraSupporters(best, moment) if best <= available_voters else None
 
     def least_more(self, project: Project) -> NDArray[Any]:
@@ -158,7 +165,9 @@ class SharesWhatIf:
         """Return, for each Equal Shares purchase step, a lower bound on the extra supporters the project needs from
         the `non_supporters` ballots (those not naming it); inf if there are too few.
         """
-        voter_balances, step_count, cost = self._money, self._moments(project), float(project.cost)
+        voter_balances = self._money
+        step_count = self._moments(project)
+        cost = float(project.cost)
         max_payment = np.full((step_count, 1), np.inf)
         max_payment[: len(self._rhos), 0] = self._rhos[:step_count] * cost
         shortfall = cost - np.minimum(voter_balances.has[:step_count, rows], max_payment) @ weights
@@ -166,13 +175,14 @@ class SharesWhatIf:
         if not non_supporters.any():
             return np.where(shortfall <= 0, 0, np.inf)
         order, balances = self._falling
-        payments, times = (
-            np.minimum(balances[:step_count], max_payment),
-            voter_balances.who.weights[order[:step_count]] * non_supporters[order[:step_count]],
-        )
-        raised, voters = np.cumsum(payments * times, axis=1), np.cumsum(times, axis=1)
-        index, moments = (raised < shortfall[:, None]).sum(axis=1), np.arange(step_count)
-        clamped_index, previous_index = np.minimum(index, len(non_supporters) - 1), np.maximum(index - 1, 0)
+        payments = np.minimum(balances[:step_count], max_payment)
+        times = voter_balances.who.weights[order[:step_count]] * non_supporters[order[:step_count]]
+        raised = np.cumsum(payments * times, axis=1)
+        voters = np.cumsum(times, axis=1)
+        index = (raised < shortfall[:, None]).sum(axis=1)
+        moments = np.arange(step_count)
+        clamped_index = np.minimum(index, len(non_supporters) - 1)
+        previous_index = np.maximum(index - 1, 0)
         raised_before, voters_before = (
             np.where(index > 0, cumulative[moments, previous_index], 0) for cumulative in (raised, voters)
         )
@@ -233,7 +243,8 @@ class SharesWhatIf:
         """Return whether the tie-breaking rule puts `project`, at `cost` and with `extra_votes` extra votes, before
         `rival`.
         """
-        scored, ties = self._standing, self._standing.ties
+        scored = self._standing
+        ties = self._standing.ties
         votes = scored.votes[project.id] + extra_votes
         own_key = ties.key(project, cost, votes, scored.places[project.id], supposed=True)
         rival_key = ties.key(rival, rival.cost, scored.votes[rival.id], scored.places[rival.id])
@@ -253,12 +264,16 @@ def _find_last_true(predicate: Callable[[int], bool], known_true: int, upper_gue
     """
     if not predicate(known_true + 1):
         return known_true
-    low, high, stride = known_true + 1, max(upper_guess, known_true + 2), 1
+    low = known_true + 1
+    high = max(upper_guess, known_true + 2)
+    stride = 1
     while predicate(high):
-        low, high = high, high * 2
+        low = high
+        high = high * 2
     while high - stride > low and not predicate(high - stride):
         stride *= 2
-    low, high = max(low, high - stride), high - stride // 2
+    low = max(low, high - stride)
+    high = high - stride // 2
     while high - low > 1:
         middle = (low + high) // 2
         low, high = (middle, high) if predicate(middle) else (low, middle)
@@ -273,7 +288,8 @@ def _find_first_false(predicate: Callable[[int], bool], low: int, end: int) -> i
         return min(low, end)
     stride = 1
     while low + stride < end and predicate(low + stride):
-        low, stride = low + stride, stride * 2
+        low = low + stride
+        stride = stride * 2
     high = min(low + stride, end)
     while high - low > 1:
         middle = (low + high) // 2

@@ -49,9 +49,13 @@ class ScoreBounds:
 
         `allowed` limits what a ballot can contain; `least` maps a ballot count to the score threshold.
         """
-        self.data, self.ties, self.allowed, self.least = data, ties, allowed, least
+        self.data = data
+        self.ties = ties
+        self.allowed = allowed
+        self.least = least
         self.cast = data.cast
-        self.missing, self.surplus = missing, min(surplus, self.cast)
+        self.missing = missing
+        self.surplus = min(surplus, self.cast)
         self.scores = scores(data)
         self.places = {project.id: index for index, project in enumerate(data.projects)}
         self.choosable = [project for project in data.projects if self._choosable(project)]
@@ -126,7 +130,8 @@ class ScoreBounds:
         """Return "in" if the project certainly meets the score threshold, "out" if it certainly misses it, else
         "either".
         """
-        score, cast = self.scores[project.id], self.cast
+        score = self.scores[project.id]
+        cast = self.cast
         if self.least(cast) is None:
             return "in"
         if self._at_least(project.id, score, cast):

@@ -87,7 +87,10 @@ class _SharesExplainer:
         `asked` supplies the supporters and their balances; `known` says, by project, where its supporters' money
         went.
         """
-        self.counted, self.trace, self.money, self.flows = counted, trace, asked.money, known
+        self.counted = counted
+        self.trace = trace
+        self.money = asked.money
+        self.flows = known
         self.who = asked.who
         self.projects = {project.id: project for project in counted.data.projects}
         self.rounds = {purchase.project: t for t, purchase in enumerate(trace.purchases)}
@@ -95,7 +98,8 @@ class _SharesExplainer:
 
     def shares(self, project: Project, turn: AllocationStep) -> SharesFigures:
         """Return the project's Equal Shares figures: bought, never affordable, outspent or excluded."""
-        trace, flow = self.trace, self.flows[project.id]
+        trace = self.trace
+        flow = self.flows[project.id]
         figures = SharesFigures(
             course="never",
             start=start_of(trace),
@@ -108,7 +112,8 @@ class _SharesExplainer:
             return figures
         if project.id in self.rounds:
             return self._bought(figures, self.rounds[project.id], self._own(project))
-        effective_votes, taken_at = self._own(project), self._taken(project)
+        effective_votes = self._own(project)
+        taken_at = self._taken(project)
         figures = replace(figures, taken=None if taken_at is None else taken_at + 1)
         if taken_at is not None and len(effective_votes) > taken_at:
             return replace(figures, course="excluded", own=effective_votes)
@@ -164,7 +169,8 @@ class _SharesExplainer:
     def _own(self, project: Project) -> tuple[Number, ...]:
         """Return the project's effective votes before each purchase, until it is bought, excluded or unaffordable."""
         rows = self.who.of[project.id]
-        weights, effective_votes = self.who.weights[rows], []
+        weights = self.who.weights[rows]
+        effective_votes = []
         for t in range(min(self._last(project) + 1, len(self.trace.purchases))):
             price = self.money.price(t, rows, weights, project.cost) if len(rows) else None
             if price is None:

@@ -64,7 +64,8 @@ def rule_name(rule: Rule, form: str, voice: Formatter) -> str:
 
 def headline(outcomes: Sequence[Outcome], voice: Formatter) -> str:
     """Return one or two sentences summarising how the rules' winners differ."""
-    sometimes_funded, always_funded = list_sometimes_funded(outcomes), find_always_funded(outcomes)
+    sometimes_funded = list_sometimes_funded(outcomes)
+    always_funded = find_always_funded(outcomes)
     rules = str(len(outcomes))
     if not sometimes_funded:
         return voice.say(SAME, rules=rules)
@@ -108,7 +109,8 @@ def describe_difference(outcomes: Sequence[Outcome], at: int, voice: Formatter) 
 
 def _explain_lost_project(outcome: Outcome, diff: Difference, formatter: Formatter) -> str:
     """Return the sentence explaining why this rule does not fund the highest-scoring project that it loses."""
-    step, form = diff.turn, outcome.counted.data.form
+    step = diff.turn
+    form = outcome.counted.data.form
     assert step is not None
     cost = next(project.cost for project in outcome.counted.data.projects if project.id == step.project)
     case: str = step.outcome

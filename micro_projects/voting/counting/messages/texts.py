@@ -181,7 +181,8 @@ def _describe_counterfactuals(explanation: Explanation, formatter: Formatter) ->
     """Return the counterfactual sentences: the extra votes or the cost at which the project would be funded."""
     if explanation.outcome == "withdrawn":
         return []
-    extra_votes, highest_cost = explanation.more_votes, explanation.highest_cost
+    extra_votes = explanation.more_votes
+    highest_cost = explanation.highest_cost
     facts = {
         "budget": formatter.money(explanation.budget),
         "more": "" if extra_votes is None else formatter.more(extra_votes, explanation.more_of),

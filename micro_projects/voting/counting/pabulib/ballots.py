@@ -72,7 +72,8 @@ def _infer_borda_top(table: Table) -> int | None:
     """Return k if every ballot gives the points k, k−1, … in order; otherwise None."""
     tops = set()
     for row in table.rows:
-        points, choices = _split_items(table.cell(row, "points")), _split_items(table.cell(row, "vote"))
+        points = _split_items(table.cell(row, "points"))
+        choices = _split_items(table.cell(row, "vote"))
         if len(points) != len(choices) or len(set(choices)) != len(choices):
             return None
         if points:

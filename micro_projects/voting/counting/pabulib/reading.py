@@ -145,10 +145,8 @@ def _parse_projects(
         cost = _parse_amount(table.cell(row, "cost"), row.line, "cost", notes)
         withdrawn = floor(cost) == WITHDRAWN_COST and key not in over_budget_costs
         project = Project(key, over_budget_costs.get(key, cost), table.cell(row, "name"), withdrawn)
-        votes, score = (
-            _parse_published_figure(table, row, "votes"),
-            _parse_published_figure(table, row, "score"),
-        )
+        votes = _parse_published_figure(table, row, "votes")
+        score = _parse_published_figure(table, row, "score")
         projects[key] = PublishedProject(project, votes, score, table.cell(row, "selected"), row.line)
     return tuple(projects.values())
 

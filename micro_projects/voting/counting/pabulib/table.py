@@ -32,7 +32,8 @@ class PlainRows(Sequence[Row]):
 
     def __init__(self, numbers: Sequence[int], lines: list[str]) -> None:
         """Hold a Pabulib section's unquoted `lines`, to be split on access; `numbers` are their line numbers."""
-        self.numbers, self.lines = numbers, lines
+        self.numbers = numbers
+        self.lines = lines
 
     def __len__(self) -> int:
         """Return the number of rows in this section of a Pabulib file."""
@@ -135,7 +136,8 @@ def _parse_tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
     """Parse `text` into tables. If `votes` is given, `text` ends at the VOTES title and `votes` supplies its rows."""
     parts: dict[str, Sequence[Row]] = {}
     titles: dict[str, int] = {}
-    section, last = "", 1
+    section = ""
+    last = 1
     rows: list[Row] = []
     for row in _iter_rows(text):
         last = row.line
@@ -143,7 +145,9 @@ def _parse_tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
         if title in SECTIONS and not any(row.cells[1:]):
             require(title not in titles, problems.TWO_SECTIONS, line=row.line, section=title)
             rows = []
-            section, titles[title], parts[title] = title, row.line, rows
+            section = title
+            titles[title] = row.line
+            parts[title] = rows
         else:
             require(section, problems.BEFORE_SECTIONS, line=row.line)
             rows.append(row)

@@ -95,9 +95,11 @@ def _build_exported_figures(result: Count, unit: int, ballots: int) -> ExportedF
     budget = Fraction(result.data.budget, unit)
     by_id = {project.id: project for project in result.data.projects}
     order = result.order if result.rule.name.startswith("greedy") else tuple(by_id)
-    costs, over_budget_costs = {}, {}
+    costs = {}
+    over_budget_costs = {}
     for key in order:
-        project, cost = by_id[key], Fraction(by_id[key].cost, unit)
+        project = by_id[key]
+        cost = Fraction(by_id[key].cost, unit)
         if not project.withdrawn and cost > budget:
             over_budget_costs[key] = cost
         uses_marker_cost = project.withdrawn or key in over_budget_costs
@@ -119,7 +121,8 @@ def _build_declared_terms(
     result: Count, exported: ExportedFigures, empty_count: int, unit: int
 ) -> DeclaredTerms:
     """Return the counting parameters to embed in the file, in currency units."""
-    rule, data = result.rule, result.data
+    rule = result.rule
+    data = result.data
     step = None if rule.step is None else Fraction(rule.step) / unit
     if step is None and unit != 1:
         step = Fraction(1, unit)
@@ -143,7 +146,8 @@ def _compute_meta(
     result: Count, exported: ExportedFigures, meta: Mapping[str, str], ballots: int
 ) -> dict[str, str]:
     """Return the META entries derived from the count."""
-    data, min_score = result.data, result.allocation.threshold
+    data = result.data
+    min_score = result.allocation.threshold
     computed = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
     computed |= {"budget": decimal(exported.budget), "vote_type": VOTE_TYPES[data.form]}
     computed["rule"] = choose_rule_name(result, exported)
@@ -194,7 +198,8 @@ def _build_comments(result: Count, empty_count: int, rule_name: str) -> list[str
 
 def _check_lengths(meta: Mapping[str, str], records: list[BallotRecord]) -> None:
     """Raise `Refused` unless every record fits META's length limits and has a unique id and a valid voting method."""
-    min_length, max_length = int(meta.get("min_length", 1)), int(meta.get("max_length", meta["num_projects"]))
+    min_length = int(meta.get("min_length", 1))
+    max_length = int(meta.get("max_length", meta["num_projects"]))
     seen_ids = set()
     for record in records:
         require_writable(
@@ -246,7 +251,8 @@ def _build_vote_rows(data: RoundData, records: list[BallotRecord]) -> list[list[
         choices = list(ballot.projects)
         if data.form == "points":
             pairs = sorted(zip(points, choices, strict=True), key=lambda pair: (-pair[0], pair[1]))
-            points, choices = tuple(amount for amount, _ in pairs), [project for _, project in pairs]
+            points = tuple(amount for amount, _ in pairs)
+            choices = [project for _, project in pairs]
         row = [record.id, ",".join(choices)]
         row += [",".join(decimal(amount) for amount in points)] if has_points else []
         rows.append(row + ([record.method] if has_methods else []))

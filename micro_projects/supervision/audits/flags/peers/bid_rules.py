@@ -61,12 +61,14 @@ def find_cover_bidders(records: Records) -> list[Lead]:
     for bidder, tenders in entries.items():
         winners = group_by((winner for winner, _ in tenders), lambda bid: bid.firm_id)
         wins = sum(winner.firm_id == bidder.id for winner, _ in tenders)
-        lost, fair = max(winners.values(), key=len), fmean(share for _, share in tenders)
+        lost = max(winners.values(), key=len)
+        fair = fmean(share for _, share in tenders)
         chance = compute_binomial_tail(len(lost), len(tenders), fair)
         # No correction for many comparisons: `fair` already assumes that the two always meet.
         if wins <= 0.1 * len(tenders) and len(lost) >= max(5, 0.75 * len(tenders)) and chance <= 0.02:
             parties = Party("contractor", lost[0].firm_id, lost[0].firm), bidder
-            codes, figure = tuple(sorted({bid.code for bid in lost})), format_count(len(lost), len(tenders))
+            codes = tuple(sorted({bid.code for bid in lost}))
+            figure = format_count(len(lost), len(tenders))
             leads.append(Lead(codes, figure, f"{fair:.0%}", convert_to_deviation(chance), parties))
     return merge_leads(leads)
 
@@ -81,13 +83,15 @@ def find_closed_groups(records: Records) -> list[Lead]:
     entered: Counter[int | str] = Counter(bid.firm_id for bids in contests for bid in bids)
     # A group could meet as often as its least active member quoted. Its first meeting is no repeat.
     possible = {bidders: min(entered[bidder.id] for bidder in bidders) for bidders in groups}
-    repeats, chances = len(contests) - len(groups), sum(possible.values()) - len(groups)
+    repeats = len(contests) - len(groups)
+    chances = sum(possible.values()) - len(groups)
     leads = []
     for bidders, tenders in groups.items():
         fewest = possible[bidders]
         if len(tenders) < max(4, 0.75 * fewest):
             continue
-        peer_hits, peers = repeats - len(tenders) + 1, chances - fewest + 1
+        peer_hits = repeats - len(tenders) + 1
+        peers = chances - fewest + 1
         chance = compute_fisher_tail(len(tenders) - 1, fewest - 1, peer_hits, peers)
         if is_significant(chance, len(entered)):
             codes = tuple(sorted({bids[0].code for bids in tenders}))

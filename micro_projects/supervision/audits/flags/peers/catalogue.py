@@ -54,7 +54,8 @@ TOPICS = {
     "proposals": N_("提案"),
     "evaluation": N_("居民评价"),
 }
-_OWN, _PEERS = N_("实际情况"), N_("同类情况")
+_OWN = N_("实际情况")
+_PEERS = N_("同类情况")
 
 
 def _build_columns(detail: str = "", figure: str = _OWN, usual: str = _PEERS) -> Columns:

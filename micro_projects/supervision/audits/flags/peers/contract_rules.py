@@ -55,12 +55,14 @@ def find_variation_patterns(records: Records) -> list[Lead]:
 
 def _find_repeated_values(cases: Sequence[Case]) -> Iterator[Lead]:
     """Yield parties with many values in one narrow band. This also works in a community without peers."""
-    everyone, groups = sorted(case.value for case in cases), group_by_party(cases)
+    everyone = sorted(case.value for case in cases)
+    groups = group_by_party(cases)
     compared = Counter(party.role for party in groups)
     for party, party_cases in groups.items():
         values = sorted(case.value for case in party_cases)
         hits, low = max((_count_in_band(values, value), value) for value in values)
-        peer_hits, peers = _count_in_band(everyone, low) - hits, len(cases) - len(party_cases)
+        peer_hits = _count_in_band(everyone, low) - hits
+        peers = len(cases) - len(party_cases)
         rate = max(BAND_CHANCE, peer_hits / (peers + 1))
         chance = len(party_cases) * compute_binomial_tail(hits - 1, len(party_cases) - 1, rate)
         if is_excess(hits, len(party_cases), rate) and is_significant(chance, compared[party.role]):

@@ -25,8 +25,9 @@ MIN_SPREAD = 0.06
 """Honest shares are assumed to vary by at least about six percentage points."""
 GRID_SPREAD = 0.08
 """Assumed where there are too few grids to measure it."""
-USUAL_AT_NIGHT, USUAL_ASSISTED = 0.03, 0.15
-"""The shares assumed where there are too few peers."""
+# The shares assumed where there are too few peers.
+USUAL_AT_NIGHT = 0.03
+USUAL_ASSISTED = 0.15
 
 
 def find_high_shares(shares: Sequence[Share], assumed: float | None = None) -> Iterator[Lead]:
@@ -40,7 +41,9 @@ def find_high_shares(shares: Sequence[Share], assumed: float | None = None) -> I
             )
             usual = f"{sin(middle) ** 2:.0%} (n={len(group) - 1})"
         elif assumed is not None:
-            middle, spread, usual = _stabilise(assumed), MIN_SPREAD, f"{assumed:.0%} (n=0)"
+            middle = _stabilise(assumed)
+            spread = MIN_SPREAD
+            usual = f"{assumed:.0%} (n=0)"
         else:
             continue
         for share in group:
@@ -65,7 +68,8 @@ def find_unusual_grids(records: Records) -> Iterator[Lead]:
     for topic, same_topic in group_by(cells, lambda cell: cell.topic).items():
         gaps = []
         for grids in group_by(same_topic, lambda cell: cell.code).values():
-            part, total = sum(cell.part for cell in grids), sum(cell.total for cell in grids)
+            part = sum(cell.part for cell in grids)
+            total = sum(cell.total for cell in grids)
             for cell in grids if len(grids) > 1 else ():
                 rest = (part - cell.part) / (total - cell.total)
                 gaps.append((_stabilise(cell.part / cell.total) - _stabilise(rest), cell, rest))

@@ -58,9 +58,11 @@ def find_lenient_checkers(records: Records) -> Iterator[Lead]:
     """Yield people who never find a fault, where others doing the same check do."""
     checks = (step for step in records.steps if step.passed is not None)
     for steps in group_by(checks, lambda step: step.person.role).values():
-        passed, people = sum(bool(step.passed) for step in steps), group_by(steps, lambda step: step.person)
+        passed = sum(bool(step.passed) for step in steps)
+        people = group_by(steps, lambda step: step.person)
         for person, own_steps in people.items():
-            codes, count = tuple(sorted({step.code for step in own_steps})), len(own_steps)
+            codes = tuple(sorted({step.code for step in own_steps}))
+            count = len(own_steps)
             if len(codes) < MIN_CASES or not all(step.passed for step in own_steps):
                 continue
             peers = passed - count, len(steps) - count
@@ -86,17 +88,17 @@ def find_favoured_providers(records: Records) -> list[Lead]:
     }
     leads = []
     for parties in group_by(groups, lambda party: party.role).values():
-        all_hits, all_cases = (
-            sum(main[peer][1] for peer in parties),
-            sum(len(groups[peer]) for peer in parties),
-        )
+        all_hits = sum(main[peer][1] for peer in parties)
+        all_cases = sum(len(groups[peer]) for peer in parties)
         for party in parties:
-            party_cases, (contractor, hits) = groups[party], main[party]
+            party_cases = groups[party]
+            (contractor, hits) = main[party]
             places = {works[case.code].community for case in party_cases}
             peer_hits = sum(local[place, contractor] for place in places) - hits
             peers = sum(totals[place] for place in places) - len(party_cases)
             if peers < LOCAL_PEERS:
-                peer_hits, peers = all_hits - hits, all_cases - len(party_cases)
+                peer_hits = all_hits - hits
+                peers = all_cases - len(party_cases)
             if hits < 4 or not peers or hits / len(party_cases) < max(0.4, 2 * peer_hits / peers):
                 continue
             if is_significant(
@@ -118,14 +120,13 @@ def find_frequent_residents(records: Records) -> Iterator[Lead]:
     )
     groups = group_by(entries, lambda entry: (entry[0].community, entry[1].role))
     for group in groups.values():
-        people, projects = group_by(group, lambda entry: entry[1]), len({work.code for work, _ in group})
+        people = group_by(group, lambda entry: entry[1])
+        projects = len({work.code for work, _ in group})
         rate = len(group) / len(people) / projects
         for person, own_entries in people.items():
             if is_excess(len(own_entries), projects, rate):
                 chance = compute_binomial_tail(len(own_entries), projects, rate)
                 if is_significant(chance, len(groups)):
-                    codes, figure = (
-                        tuple(sorted(work.code for work, _ in own_entries)),
-                        format_count(len(own_entries), projects),
-                    )
+                    codes = tuple(sorted(work.code for work, _ in own_entries))
+                    figure = format_count(len(own_entries), projects)
                     yield Lead(codes, figure, f"{rate:.0%}", convert_to_deviation(chance), (person,))

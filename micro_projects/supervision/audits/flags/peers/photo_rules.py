@@ -15,7 +15,8 @@ from micro_projects.supervision.audits.flags.peers.rows import (
     Records,
 )
 
-BITS, BAND_BITS = 144, 16
+BITS = 144
+BAND_BITS = 16
 ALIKE_BITS = 22
 """The most bits in which copies differ. Unrelated pictures differ in about half."""
 SAME_BITS = 4

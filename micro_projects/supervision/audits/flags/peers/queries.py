@@ -82,7 +82,8 @@ def load_records() -> Records:
 
 def load_nearby_records(projects: Sequence[Project]) -> Records:
     """Return only the projects and photos of these projects' communities, and of projects with an identical photo."""
-    copy, places = aliased(File), {project.place_id for project in projects}
+    copy = aliased(File)
+    places = {project.place_id for project in projects}
     nearby: CompoundSelect[int] = union(
         select(SubjectRow.id).where(SubjectRow.kind == "project", SubjectRow.place_id.in_(places)),
         select(copy.subject_id).where(
@@ -112,7 +113,8 @@ def load_nearby_records(projects: Sequence[Project]) -> Records:
 
 def _select_works() -> Select[*tuple[Any, ...]]:
     """Select each project with its current contract. A reimbursement's contract is only a ceiling and is left out."""
-    parent, amount = aliased(Place), cast(Variation.amount, BigInteger)
+    parent = aliased(Place)
+    amount = cast(Variation.amount, BigInteger)
     varied = (
         select(Variation.contract_id, func.sum(amount).filter(amount > 0).label("varied"))
         .add_columns(func.sum(Variation.days).label("extra_days"))
@@ -150,7 +152,8 @@ def _select_works() -> Select[*tuple[Any, ...]]:
 
 def _build_work(row: Any, contested: bool) -> Work:
     """Convert a row of `_select_works`."""
-    ruleset, limits = Ruleset.thawed(row.pack_json.encode()), [row.cap.fen]
+    ruleset = Ruleset.thawed(row.pack_json.encode())
+    limits = [row.cap.fen]
     if not contested:
         limits.append(ruleset.quotations_from)
     if row.simplified:
@@ -212,7 +215,10 @@ def _select_step(
 
 def _select_steps() -> list[Select[*tuple[Any, ...]]]:
     """Select every kind of involvement in a project."""
-    step, pay, check, final = _select_step, PaymentRequest, MilestoneCheck, Acceptance
+    step = _select_step
+    pay = PaymentRequest
+    check = MilestoneCheck
+    final = Acceptance
     delivered = select(func.max(Evidence.at)).where(
         Evidence.milestone_id == check.milestone_id, Evidence.at <= check.at
     )
@@ -272,7 +278,8 @@ def _add_people(works: dict[int, Work]) -> list[Step]:
     """Add the people involved to each project, under their public names, and return their timed steps."""
     involved = union_all(*_select_steps()).subquery()
     query = select(involved, Person.public_name).join(Person, Person.id == involved.c.person)
-    steps, get_party = [], cache(Party)
+    steps = []
+    get_party = cache(Party)
     for role, project, person_id, at, since, passed, name in db.session.execute(query).all():
         if not (work := works.get(project)):  # approved while this page was loading
             continue
@@ -360,7 +367,8 @@ def _list_imported(*conditions: ColumnElement[bool]) -> Iterator[Work]:
         .where(ImportedProject.project_id.is_(None), ImportedProject.withdrawn_at.is_(None), *conditions)
     )
     for line, name in db.session.execute(query):
-        place, fen = Party("community", line.place_id, name), (line.contracted or line.budget).fen
+        place = Party("community", line.place_id, name)
+        fen = (line.contracted or line.budget).fen
         day = line.approved_on or line.finished_on or date(line.year, 7, 1)
         yield Work(line.code, line.title, line.kind, place, place, day, fen, fen, location=line.location)
 

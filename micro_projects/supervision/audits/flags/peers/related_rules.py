@@ -20,7 +20,9 @@ from micro_projects.supervision.audits.flags.peers.rows import (
     format_fen,
 )
 
-AUTHOR_DAYS, SPLIT_DAYS, REPEAT_DAYS = 30, 90, 730
+AUTHOR_DAYS = 30
+SPLIT_DAYS = 90
+REPEAT_DAYS = 730
 NEAR_METRES = 50
 CELL = 1_500
 """The side of a map cell in millionths of a degree: over twice `NEAR_METRES`."""
@@ -42,7 +44,8 @@ class _Site:
 
     def is_near(self, other: _Site) -> bool:
         """Return whether two projects are at one spot, on the map or by their descriptions."""
-        first, second = self.work, other.work
+        first = self.work
+        second = other.work
         if first.point and second.point and metres(first.point, second.point) <= NEAR_METRES:
             return True
         if (
@@ -60,7 +63,8 @@ def find_related_projects(records: Records) -> Iterator[Lead]:
     }
     groups: dict[str, dict[str, Work]] = {}
     for site, other in _pair_sites([work for work in records.works if work.provider], SPLIT_DAYS):
-        earlier, later = site.work, other.work
+        earlier = site.work
+        later = other.work
         if owner.get(earlier.provider, earlier.provider) == owner.get(later.provider, later.provider):
             same_author = not site.authors.isdisjoint(other.authors)
             related = (same_author and (later.day - earlier.day).days <= AUTHOR_DAYS) or site.is_near(other)
@@ -72,7 +76,8 @@ def find_related_projects(records: Records) -> Iterator[Lead]:
     for group in sorted(groups.values(), key=len, reverse=True):
         for limit in sorted({limit for work in group.values() for limit in work.limits}, reverse=True):
             parts = [work for work in group.values() if limit in work.limits and work.amount <= limit]
-            total, codes = sum(work.amount for work in parts), tuple(sorted(work.code for work in parts))
+            total = sum(work.amount for work in parts)
+            codes = tuple(sorted(work.code for work in parts))
             if total > limit and not reported.issuperset(codes):
                 reported.update(codes)
                 providers = tuple(sorted({work.provider for work in parts if work.provider}))
@@ -85,7 +90,8 @@ def find_repeated_work(records: Records) -> list[Lead]:
     works = [work for work in (*records.works, *records.imported) if work.kind != "service" and work.amount]
     leads = set()
     for site, other in _pair_sites(works, REPEAT_DAYS):
-        earlier, later = site.work, other.work
+        earlier = site.work
+        later = other.work
         if (
             (later.day - earlier.day).days <= SPLIT_DAYS
             or earlier.kind != later.kind
@@ -111,10 +117,8 @@ def find_repeated_work(records: Records) -> list[Lead]:
 
 def _pair_sites(works: Sequence[Work], days: int) -> Iterator[tuple[_Site, _Site]]:
     """Yield (earlier, later) projects within `days`, in one community or map cell. A pair may come repeatedly."""
-    uses, totals = (
-        Counter((work.community, work.location) for work in works),
-        Counter(work.community for work in works),
-    )
+    uses = Counter((work.community, work.location) for work in works)
+    totals = Counter(work.community for work in works)
     blocks: dict[Hashable, list[_Site]] = defaultdict(list)
     for work in sorted(works, key=lambda work: (work.day, work.code)):
         # An address that most of a community's projects give identifies no spot.

@@ -16,10 +16,12 @@ SHORTFALL = 0.85
 """Delivery is short below this share of what the money spent should have bought."""
 AUDIENCE = 300
 """More beneficiaries than this describe a neighbourhood, not an expected audience."""
-CROWD, LARGE_CROWD = 100, 500
-"""Children and visitors are not on the roll, so a small roll alone makes no attendance implausible."""
+# Children and visitors are not on the roll, so a small roll alone makes no attendance implausible.
+CROWD = 100
+LARGE_CROWD = 500
 COST_PER_HEAD = 500_00
-SAME_SESSIONS, SMALL_CLASS = 5, 25
+SAME_SESSIONS = 5
+SMALL_CLASS = 25
 SESSIONS_A_DAY = 4
 POSTPONED_DAYS = 7
 
@@ -95,7 +97,8 @@ def find_overbilling(claim: Claim) -> Iterator[Observation]:
     for expense in claim.expenses if claim.lines else ():
         if expense.share:
             continue
-        pieces, measures = quantity_rules.count_pieces(expense.title), []
+        pieces = quantity_rules.count_pieces(expense.title)
+        measures = []
         if claim.sessions:
             if sessions := quantity_rules.count_sessions(expense.title):
                 measures.append((sessions, _count_held_sessions(claim), SHORTFALL))
@@ -113,7 +116,8 @@ def find_implausible_attendance(claim: Claim) -> Iterator[Observation]:
     """Yield head counts that are too large, too even or too small for the money."""
     if not claim.lines or not (claim.sessions or find_word("hand_out", claim.promise)):
         return
-    expected, largest = _count_expected_people(claim), max(claim.lines, key=lambda line: line.quantity)
+    expected = _count_expected_people(claim)
+    largest = max(claim.lines, key=lambda line: line.quantity)
     facts = {"title": largest.title, "actual": largest.quantity}
     plausible = min(1.5 * max(expected, CROWD), max(2 * claim.roll_size, LARGE_CROWD))
     at_once = largest.quantity / (quantity_rules.read_total(largest.title) or 1)
@@ -121,7 +125,8 @@ def find_implausible_attendance(claim: Claim) -> Iterator[Observation]:
         yield Observation(claim.code, ABOVE_ROLL, facts)
     elif claim.sessions and expected >= 10 and at_once > max(3 * expected, CROWD):
         yield Observation(claim.code, ABOVE_PROMISE, facts | {"promised": expected})
-    count, total = len(claim.sessions), claim.delivered
+    count = len(claim.sessions)
+    total = claim.delivered
     if count >= SAME_SESSIONS and largest.quantity > SMALL_CLASS and total == count * largest.quantity:
         yield Observation(claim.code, SAME_ATTENDANCE, {"count": count, "actual": largest.quantity})
     if count and claim.satisfied == total > CROWD:
@@ -140,7 +145,8 @@ def find_implausible_sessions(claim: Claim) -> Iterator[Observation]:
         if count > 1:
             facts = {"day": line.day, "title": line.title, "count": count}
             yield Observation(claim.code, REPEATED_SESSION, facts)
-    span, busiest = (days[-1] - days[0]).days + 1, max(Counter(days).values())
+    span = (days[-1] - days[0]).days + 1
+    busiest = max(Counter(days).values())
     if len(days) > 2 and 3 * span < (len(days) - 1) * quantity_rules.read_interval(claim.wish):
         yield Observation(claim.code, CRAMMED, {"count": len(days), "days": span})
     elif busiest >= SESSIONS_A_DAY and count_promised_sessions(claim) != 1:  # one fair has many stalls

@@ -19,8 +19,9 @@ from micro_projects.supervision.audits.flags.spending.text_rules import PATTERNS
 T = TypeVar("T")
 HISTORY_DAYS = 365
 """Receipts further apart are not compared."""
-RUN, RUN_GAP = 3, 3
-"""So many of one seller's numbers, each within this of the last, are a run."""
+# So many of one seller's numbers, each within this of the last, are a run.
+RUN = 3
+RUN_GAP = 3
 BOOK = 50
 """Numbers this close come from one book, so their dates should be in order."""
 INVOICE_DIGITS = 8
@@ -130,7 +131,8 @@ def find_repeated_receipts(spending: Spending) -> Iterator[Observation]:
     for one, other in _pair_rows([*same_day.values(), *same_seller.values()]):
         if one.number == other.number and one.charged + other.charged <= one.total:
             continue
-        codes, amount = (one.code, other.code), format_fen(one.total)
+        codes = (one.code, other.code)
+        amount = format_fen(one.total)
         if one.day == other.day and _look_alike(one, other):
             yield from _observe_all(codes, SIMILAR_PICTURE, day=one.day, amount=amount)
         elif one.seller_key == other.seller_key and _is_same_purchase(one, other):
@@ -177,10 +179,12 @@ def find_split_purchases(spending: Spending) -> Iterator[Observation]:
         reported: set[str] = set()
         for claim, first in sorted(group, key=lambda entry: entry[1].day):
             week = [expense for _, expense in group if 0 <= (expense.day - first.day).days <= SPLIT_DAYS]
-            total, codes = sum(expense.charged for expense in week), {expense.code for expense in week}
+            total = sum(expense.charged for expense in week)
+            codes = {expense.code for expense in week}
             if total > claim.limit and len(codes) > 1 and not codes <= reported:
                 reported |= codes
-                amount, limit = format_fen(total), format_fen(claim.limit)
+                amount = format_fen(total)
+                limit = format_fen(claim.limit)
                 yield from _observe_all(
                     codes, SPLIT_PURCHASE, seller=first.seller, amount=amount, limit=limit
                 )

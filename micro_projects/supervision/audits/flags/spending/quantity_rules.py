@@ -36,7 +36,8 @@ def parse_number(text: str) -> int:
         if value < 10:
             digit = digit or value
         else:
-            total, digit = total + (digit or 1) * value, 0
+            total = total + (digit or 1) * value
+            digit = 0
     return total + digit
 
 

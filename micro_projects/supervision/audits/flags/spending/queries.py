@@ -101,7 +101,8 @@ def _select_claims(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 
 def _build_claim(row: Any) -> Claim:
     """Convert a row of `_select_claims`. An imported project began, and was partly delivered, elsewhere."""
-    ruleset, began_here = Ruleset.thawed(row.pack_json.encode()), row.proposal_id is not None
+    ruleset = Ruleset.thawed(row.pack_json.encode())
+    began_here = row.proposal_id is not None
     return Claim(
         code=row.code,
         title=row.title,
@@ -125,7 +126,8 @@ def _build_claim(row: Any) -> Claim:
 
 def _add_lines(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> None:
     """Add the sessions and goods of each milestone's latest submission."""
-    later, copy = get_alias(Evidence, "later"), get_alias(File, "copy")
+    later = get_alias(Evidence, "later")
+    copy = get_alias(File, "copy")
     other = get_alias(SubjectRow, "other project")
     reused = select(func.min(other.code)).where(
         File.id == DeliveryLine.sheet_file_id,

@@ -14,14 +14,16 @@ from micro_projects.supervision.audits.flags.spending.text_rules import PATTERNS
 
 MINOR = 300_00
 """Below this, only barred items and related sellers are worth a lead."""
-UNNUMBERED, UNNUMBERED_REPAIR = 2_000_00, 5_000_00
-"""A handyman's signed receipt is allowed, so a repair may have more without an invoice."""
+# A handyman's signed receipt is allowed, so a repair may have more without an invoice.
+UNNUMBERED = 2_000_00
+UNNUMBERED_REPAIR = 5_000_00
 VAGUE = 3_000_00
 ROUND = 1_000_00
 USUAL_LIMITS = (500_00, 1_000_00, 2_000_00, 3_000_00, 5_000_00, 10_000_00)
 """Amounts from which offices commonly ask for an invoice, a transfer or another signature."""
 SEVERAL = 3
-LATE_DAYS, FRESH_DAYS = 30, 14
+LATE_DAYS = 30
+FRESH_DAYS = 14
 _FOREIGN_GOODS = {
     "service": {"building"},
     "works": {"food", "books", "teaching", "clothing", "electrical", "furniture", "sport"},

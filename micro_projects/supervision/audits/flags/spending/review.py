@@ -40,7 +40,8 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
         return Markup()
     projects = [project for project, _version in rows]
     spending = load_spending(sorted({project.path for project in projects}))
-    claims, leads = {claim.code: claim for claim in spending.claims}, _collect_leads(projects, spending)
+    claims = {claim.code: claim for claim in spending.claims}
+    leads = _collect_leads(projects, spending)
     versions = [version for _project, version in rows if version]
     texts = {
         version.proposal_id: redacted_text.redact_text(version.words, redacted)

@@ -107,7 +107,8 @@ def _select_insiders(paths: Sequence[str]) -> Executable:
         ),
         interests.add_columns(Interest.kin_id),
     ).cte()
-    own, other = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
+    own = get_alias(RollEntry, "mine")
+    other = get_alias(RollEntry, "theirs")
     named = select(involved.c.scope, Person.id, Person.public_name, literal(""))
     return union_all(
         named.where(Person.id == involved.c.person_id),

@@ -66,7 +66,8 @@ def normalize_name(name: str) -> str:
 
 def bears_name(seller: str, name: str) -> bool:
     """Return whether a seller is, or is named after, a person. Two characters must begin a word to count."""
-    key, seller_key = normalize_name(name), normalize_name(seller)
+    key = normalize_name(name)
+    seller_key = normalize_name(seller)
     if len(key) < 2 or key not in seller_key:
         return False
     return (
