@@ -25,12 +25,12 @@ def list_steps(scope: Scope) -> list[NextStep]:
         NextStep(
             "account_request.decide",
             OpenRecord(
-                "account_request",
-                backlog.code,
-                _("居民的账号和登记申请"),
-                STAGE,
-                place_ids[backlog.code],
-                Link("people.person_requests", {"place": backlog.code}),
+                kind="account_request",
+                code=backlog.code,
+                title=_("居民的账号和登记申请"),
+                stage=STAGE,
+                place_id=place_ids[backlog.code],
+                page=Link("people.person_requests", {"place": backlog.code}),
                 confidential=True,
             ),
             CHECK,

@@ -45,7 +45,9 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     dates["proposing"] = (midnight(starts, ZONE), ends)
 
     number = queries.get_next_batch_number(place.id, year)
-    cycle = actions.save_plan(by, place, year, number, previous.pack_json, dates, now)
+    cycle = actions.save_plan(
+        by, place, year, batch=number, pack_json=previous.pack_json, dates=dates, now=now
+    )
     audit_trail.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
     audit_trail.apply_transition(cycle, rules.MACHINE, "open_batch", by=by, at=now)
     actions.start_cycle(by, cycle, now)

@@ -58,7 +58,13 @@ def load_batches(scope: Scope) -> dict[int, OpenBatch]:
         if cycle.id not in batches:
             page = Link("front.cycle", cycle.url_args)
             record = OpenRecord(
-                "batch", cycle.code, cycle.label, rules.STATES[cycle.state], cycle.place_id, page, cycle.id
+                kind="batch",
+                code=cycle.code,
+                title=cycle.label,
+                stage=rules.STATES[cycle.state],
+                place_id=cycle.place_id,
+                page=page,
+                cycle_id=cycle.id,
             )
             batches[cycle.id] = OpenBatch(
                 cycle, record, cycle.pack, {}, ends_at, cycle.state == "open" and not is_released
@@ -103,7 +109,13 @@ def list_steps(scope: Scope) -> list[NextStep]:
         page = Link("cycles.plan", {"place": place.code})
         steps.append(
             offer_to_viewer(
-                scope, record, "moderator", "cycle.plan", BEGIN_ONE, page, facts={"place": place.name}
+                scope,
+                record,
+                role="moderator",
+                name="cycle.plan",
+                what=BEGIN_ONE,
+                page=page,
+                facts={"place": place.name},
             )
         )
     return steps
@@ -120,9 +132,9 @@ def _build_batch_step(scope: Scope, batch: OpenBatch) -> NextStep:
             scope,
             batch.record,
             get_roles("cycle.open"),
-            "cycle.open",
-            OPEN_IT,
-            page,
+            name="cycle.open",
+            what=OPEN_IT,
+            page=page,
             facts={"year": cycle.year},
         )
     if scope.now < batch.starts["proposing"]:

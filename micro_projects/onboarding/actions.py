@@ -65,7 +65,13 @@ def set_up_district(plan: Plan, now: datetime) -> SetupResult:
     known = _PersonResolver(CLOCK_ACTOR, plan, now)
     administrator = known.id_of(first.who)
     people_actions.add_role_holding(
-        CLOCK_ACTOR, district.id, administrator, "admin", first.from_on, first.until_on, now
+        CLOCK_ACTOR,
+        place_id=district.id,
+        person_id=administrator,
+        role="admin",
+        from_on=first.from_on,
+        until_on=first.until_on,
+        now=now,
     )
     db.session.flush()
     begin_disclosing(district, now)
@@ -233,7 +239,13 @@ def _appoint_staff(
             appoint_holder(by, where[office.place], person, office.role, office.from_on, office.until_on, now)
             continue
         people_actions.add_role_holding(
-            by, where[office.place].id, person, office.role, office.from_on, office.until_on, now
+            by,
+            place_id=where[office.place].id,
+            person_id=person,
+            role=office.role,
+            from_on=office.from_on,
+            until_on=office.until_on,
+            now=now,
         )
 
 

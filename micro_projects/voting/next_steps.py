@@ -77,7 +77,13 @@ def _iter_ballot_steps(scope: Scope) -> Iterator[NextStep]:
         if row.round.id in round_ids:
             page = row.link_to("voting.vote" if row.round.on_web else "voting.round")
             yield offer_to_viewer(
-                scope, row.record, "resident", "round.vote", N_("请您投票"), page, due=row.round.closes_at
+                scope,
+                row.record,
+                role="resident",
+                name="round.vote",
+                what=N_("请您投票"),
+                page=page,
+                due=row.round.closes_at,
             )
 
 

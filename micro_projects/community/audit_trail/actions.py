@@ -51,7 +51,7 @@ def write_each(
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
     """Insert an audit entry for each (actor, action, subject) in one statement; for group commits."""
-    rows = [_build_entry_values(by, act, ref, at, None, {}) for by, act, ref in acts]
+    rows = [_build_entry_values(by, act, ref, at, on_behalf_of=None, facts={}) for by, act, ref in acts]
     insert_few(db.session.connection(), AuditEntry.__table__, rows)
 
 

@@ -40,7 +40,15 @@ def send_notification(
     the code of the record that it concerns, if `url` leads to another.
     """
     at_once = at_once or rules.mentions_upcoming_date(sentence.facts, now.astimezone(ZONE).date())
-    _send_or_batch(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY, about)
+    _send_or_batch(
+        people,
+        sentence,
+        url,
+        subject_id=None,
+        now=now,
+        min_weight=rules.DEADLINE if at_once else rules.ORDINARY,
+        topic=about,
+    )
 
 
 def send_urgent_throttled(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:

@@ -279,14 +279,30 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
 
 def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
     """Queue the SMS code that confirms a new phone number."""
-    _queue_sms_code(f"{rules.ASKED}phone-", PHONE_CODE, person_id, phone, code, until, now)
+    _queue_sms_code(
+        prefix=f"{rules.ASKED}phone-",
+        msgid=PHONE_CODE,
+        person_id=person_id,
+        phone=phone,
+        code=code,
+        until=until,
+        now=now,
+    )
 
 
 def send_sign_in_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
     """Queue a sign-in code, and expire earlier ones that are still queued."""
     queued = update(Dispatch).where(Dispatch.state == "waiting", Dispatch.person_id == person_id)
     db.session.execute(queued.where(Dispatch.key.startswith(rules.SIGN_IN)).values(until=now))
-    _queue_sms_code(rules.SIGN_IN, rules.SIGN_IN_TEXT, person_id, phone, code, until, now)
+    _queue_sms_code(
+        prefix=rules.SIGN_IN,
+        msgid=rules.SIGN_IN_TEXT,
+        person_id=person_id,
+        phone=phone,
+        code=code,
+        until=until,
+        now=now,
+    )
 
 
 def _queue_sms_code(

@@ -39,12 +39,12 @@ def _build_step(scope: Scope, row: PendingAppointment, unproven: Mapping[int, da
     ]
     asked = [person for person in able if person.roles != {"council_member"}] or able
     record = OpenRecord(
-        "appointment",
-        f"{place.code}-RZ{appointment.id}",
-        _(ROLES[appointment.role]),
-        N_("任职等待确认"),
-        place.id,
-        _PAGE,
+        kind="appointment",
+        code=f"{place.code}-RZ{appointment.id}",
+        title=_(ROLES[appointment.role]),
+        stage=N_("任职等待确认"),
+        place_id=place.id,
+        page=_PAGE,
     )
     return NextStep(
         "role.confirm",

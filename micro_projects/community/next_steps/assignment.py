@@ -75,7 +75,14 @@ def get_place_code(scope: Scope, place_id: int) -> str:
 def build_community_record(scope: Scope, place_id: int, title: str, stage: str) -> OpenRecord:
     """Return the record for a step that belongs to a community as a whole."""
     code = get_place_code(scope, place_id)
-    return OpenRecord("community", code, title, stage, place_id, Link("front.community", {"place": code}))
+    return OpenRecord(
+        kind="community",
+        code=code,
+        title=title,
+        stage=stage,
+        place_id=place_id,
+        page=Link("front.community", {"place": code}),
+    )
 
 
 def load_calendar(_scope: Scope) -> Calendar:

@@ -35,7 +35,13 @@ def import_roles(
             if line.role not in UNNAMED:
                 actions.unmask_name(persons[line.same])
             actions.add_role_holding(
-                by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now
+                by,
+                line.place_id,
+                person_id=persons[line.same],
+                role=line.role,
+                from_on=line.from_on,
+                until_on=line.until_on,
+                now=now,
             )
     return list(dict.fromkeys(persons.values()))
 
@@ -48,6 +54,8 @@ def _find_or_create_person(by: Actor, line: RoleLine, hashes: Mapping[str, str],
     person_id = person_for(by, newcomer, now)
     if line.login and db.session.get(Account, person_id) is None:
         person = db.session.get_one(Person, person_id)
-        actions.make_account(by, line.place_id, person, line.login, hashes.get(line.login, ""), now)
+        actions.make_account(
+            by, line.place_id, person, line.login, password_hash=hashes.get(line.login, ""), now=now
+        )
         db.session.flush()
     return person_id

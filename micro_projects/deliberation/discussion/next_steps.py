@@ -181,15 +181,17 @@ def _iter_question_steps(scope: Scope) -> Iterator[NextStep]:
     ):
         page = Link("deliberation.answer", {"token": token})
         if role == AUTHOR:
-            step = assign_to_author(scope, proposal, is_listed, "proposal.answer", ANSWER, page, due=due)
+            step = assign_to_author(
+                scope, proposal, is_listed, name="proposal.answer", what=ANSWER, page=page, due=due
+            )
         else:
             step = assign_step(
                 scope,
                 build_record(proposal),
                 {role},
-                "proposal.answer",
-                ANSWER,
-                page,
+                name="proposal.answer",
+                what=ANSWER,
+                page=page,
                 due=due,
                 since=asked_at,
             )
@@ -227,9 +229,9 @@ def _iter_visit_steps(scope: Scope) -> Iterator[NextStep]:
             scope,
             build_record(proposal),
             {"worker"},
-            "proposal.report_visit",
-            REPORT_LATE if days else REPORT,
-            page,
+            name="proposal.report_visit",
+            what=REPORT_LATE if days else REPORT,
+            page=page,
             due=visit.report_due_at,
             facts={"days": days},
         )
@@ -254,9 +256,9 @@ def _iter_merge_steps(scope: Scope) -> Iterator[NextStep]:
             scope,
             proposal,
             is_listed,
-            "proposal.answer_merge",
-            MERGE,
-            Link("deliberation.merge", {"token": token}),
+            name="proposal.answer_merge",
+            what=MERGE,
+            page=Link("deliberation.merge", {"token": token}),
             due=due,
             optional=True,
         )
@@ -287,9 +289,9 @@ def _iter_agenda_steps(scope: Scope) -> Iterator[NextStep]:
                 scope,
                 batch.record,
                 {"committee"},
-                "cycle.agenda_opinion",
-                AGENDA,
-                page,
+                name="cycle.agenda_opinion",
+                what=AGENDA,
+                page=page,
                 due=due,
                 optional=True,
             )

@@ -113,7 +113,16 @@ def prepare(
             "places": forum.places,
         },
     )
-    draw = random_draws.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=snapshot.codes)
+    draw = random_draws.prepare(
+        by,
+        PURPOSE,
+        forum.subject,
+        [],
+        number_source=source,
+        number_due_at=due_at,
+        now=now,
+        codes=snapshot.codes,
+    )
     forum.lot_id = draw.id
     return draw
 
@@ -229,7 +238,7 @@ def replace(
     invited_codes = [row.code for row in rows]
     dimensions = forum.dimensions.split()
     next_code = draw_rules.replacement(
-        fixed.order, fixed.cells, dimensions, fixed.limits, remaining_codes, invited_codes
+        fixed.order, fixed.cells, dimensions, fixed.limits, kept=remaining_codes, asked=invited_codes
     )
     if next_code is not None:
         until = rules.reply_until(now, forum.starts_at)

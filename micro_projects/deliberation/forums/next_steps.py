@@ -59,12 +59,12 @@ def _iter_forum_steps(
     args = {"code": forum.code}
     is_ahead = scope.now < forum.starts_at
     record = OpenRecord(
-        "forum",
-        forum.code,
-        forum.topic,
-        rules.STATES[forum.state],
-        forum.place_id,
-        Link("forums.forum", args),
+        kind="forum",
+        code=forum.code,
+        title=forum.topic,
+        stage=rules.STATES[forum.state],
+        place_id=forum.place_id,
+        page=Link("forums.forum", args),
     )
     assign = partial(assign_step, scope, record, RUNNERS, page=Link("forums.run", args), due=forum.starts_at)
     if forum.state == "held":
@@ -72,9 +72,9 @@ def _iter_forum_steps(
             scope,
             record,
             {forum.responsible},
-            "forum.feedback",
-            FEEDBACK,
-            Link("forums.feedback", args),
+            name="forum.feedback",
+            what=FEEDBACK,
+            page=Link("forums.feedback", args),
             since=forum.held_at,
             due=forum.feedback_due_at,
         )

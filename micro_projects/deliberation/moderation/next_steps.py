@@ -87,12 +87,12 @@ def _build_record(review: ModerationReview, proposal_code: str | None) -> OpenRe
     """Return a review's record. A mere report stays confidential; that a post is out of view is public."""
     label = _(rules.KINDS[review.kind])
     return OpenRecord(
-        "review",
-        review.token,
-        f"{label} {proposal_code}" if proposal_code else label,
-        N_("先审后发") if review.state == "held" else N_("举报处理"),
-        review.place_id,
-        Link("conduct.review", {"token": review.token}),
+        kind="review",
+        code=review.token,
+        title=f"{label} {proposal_code}" if proposal_code else label,
+        stage=N_("先审后发") if review.state == "held" else N_("举报处理"),
+        place_id=review.place_id,
+        page=Link("conduct.review", {"token": review.token}),
         confidential=review.state == "open",
     )
 

@@ -145,7 +145,7 @@ def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: d
     review = review_queries.find_latest_review(*key)
     require(review is None or review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
     if review is not None and review.state == "open" and may_decide(by, review, now):
-        decide(by, review, True, ground, reason, now)
+        decide(by, review, hide=True, ground=ground, reason=reason, now=now)
         return review
     require(not review_queries.has_hidden_before(by.id, key, content.edition), rules.OVERRULED)
     office = next(role for role in rules.CHAIN if role in by.roles_in(content.path))
@@ -227,7 +227,9 @@ def decide(by: Actor, review: ModerationReview, hide: bool, ground: str, reason:
     if hide:
         _require_no_quotation(review, reason)
     outcome, ground = ("hide", ground) if hide else ("keep", "")
-    _store_decision(review, False, by, office, outcome, ground, reason, now)
+    _store_decision(
+        review, on_appeal=False, by=by, office=office, outcome=outcome, ground=ground, reason=reason, now=now
+    )
     audit_trail.apply_transition(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
     notifications.notify(
         review_queries.reporters(review.id), notifications.HID if hide else notifications.KEPT, review, now
@@ -287,7 +289,16 @@ def decide_appeal(by: Actor, review: ModerationReview, uphold: bool, reason: str
     office = _require_deciding_role(by, review, now)
     if not uphold:
         _require_no_quotation(review, reason)
-    _store_decision(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
+    _store_decision(
+        review,
+        on_appeal=True,
+        by=by,
+        office=office,
+        outcome="restore" if uphold else "confirm",
+        ground="",
+        reason=reason,
+        now=now,
+    )
     audit_trail.apply_transition(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
     if uphold:
         _show_again(by, review, now)

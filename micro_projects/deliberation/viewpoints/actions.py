@@ -75,7 +75,7 @@ def open_conversation(
     db.session.add(row)
     db.session.flush()
     for number, text in enumerate(seeds, 1):
-        _store_statement(row, number, text, by.id, True, now)
+        _store_statement(row, number, text, author=by.id, seed=True, now=now)
     audit_trail.write_audit_entry(by, "conversation.open", row.ref, now, statements=len(seeds))
     return row
 
@@ -103,7 +103,9 @@ def add_statement(
     moderation_actions.enforce_posting_limit(
         by, conversation.place_id, conversation.path, now, ruleset, speaker=author_id
     )
-    row = _store_statement(conversation, len(existing_texts) + 1, words, author_id, False, now)
+    row = _store_statement(
+        conversation, number=len(existing_texts) + 1, text=words, author=author_id, seed=False, now=now
+    )
     on_behalf_of = None if by.person_id == author_id else author_id
     audit_trail.write_audit_entry(
         by, "conversation.say", conversation.ref, now, on_behalf_of=on_behalf_of, statement=row.number
@@ -146,7 +148,7 @@ def answer(by: Actor, conversation: Conversation, number: int, answer: str, now:
     entry_id = by.roll_entry(conversation.place_id)
     require(entry_id is not None, rules.NOT_LISTED)
     assert entry_id is not None
-    _record_answers(by, conversation, entry_id, by.id, {number: answer}, now)
+    _record_answers(by, conversation, entry_id, person=by.id, answers={number: answer}, now=now)
 
 
 def answer_for(
@@ -156,7 +158,7 @@ def answer_for(
     permit(by, "conversation.answer_for", conversation.place_id, conversation.path)
     require(entry.place_id == conversation.place_id and entry.removed_at is None, rules.NOT_LISTED)
     require(answers, rules.NO_ANSWERS)
-    _record_answers(by, conversation, entry.id, entry.person_id, answers, now)
+    _record_answers(by, conversation, entry.id, person=entry.person_id, answers=answers, now=now)
 
 
 def _record_answers(

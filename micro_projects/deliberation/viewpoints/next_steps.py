@@ -21,7 +21,12 @@ def list_steps(scope: Scope) -> list[NextStep]:
         if not took_part and survey.place_id in scope.paths:
             page = Link("viewpoints.answering", {"code": survey.code})
             record = OpenRecord(
-                "conversation", survey.code, survey.question, N_("观点征集"), survey.place_id, page
+                kind="conversation",
+                code=survey.code,
+                title=survey.question,
+                stage=N_("观点征集"),
+                place_id=survey.place_id,
+                page=page,
             )
             steps.append(
                 offer_to_viewer(

@@ -51,7 +51,16 @@ def _build_step(scope: Scope, correction: Correction, title: str, cycle_id: int 
     check = partial(require_second_person, correction=correction, path=scope.paths[place_id], now=scope.now)
     return NextStep(
         "correction.confirm",
-        OpenRecord("correction", code, title, N_("更正等待确认"), place_id, page, cycle_id, (code,)),
+        OpenRecord(
+            kind="correction",
+            code=code,
+            title=title,
+            stage=N_("更正等待确认"),
+            place_id=place_id,
+            page=page,
+            cycle_id=cycle_id,
+            concerns=(code,),
+        ),
         N_("核对并确认更正"),
         page,
         roles=roles,

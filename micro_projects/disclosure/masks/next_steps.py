@@ -23,7 +23,15 @@ def list_mask_steps(scope: Scope) -> list[NextStep]:
     for mask in db.session.scalars(query):
         link = Link("notices.show_signed_copies", {"cause": mask.cause})
         title = _("公开日志里的原文")
-        record = OpenRecord("redaction", mask.cause, title, WAITING, mask.place_id, link, confidential=True)
+        record = OpenRecord(
+            kind="redaction",
+            code=mask.cause,
+            title=title,
+            stage=WAITING,
+            place_id=mask.place_id,
+            page=link,
+            confidential=True,
+        )
         people = scope.find_people(roles, mask.place_id)
         steps.append(NextStep("redaction.request", record, REQUEST, roles=roles, people=people))
     return steps

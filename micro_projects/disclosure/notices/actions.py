@@ -84,7 +84,7 @@ def post_notice(
         reason_code=reason_code,
         supersedes=_get_superseded_index(supersedes),
     )
-    notice = _build_notice(owner, kind, number, code, entry, calendar.version, period)
+    notice = _build_notice(owner, kind, number, code, entry, calendar=calendar.version, period=period)
     notice.simplified = simplified
     if number > 1 and kind in ("D1", "D2", "D3"):
         notice.ordinal = queries.count_notices(owner.code, kind, simplified) + 1

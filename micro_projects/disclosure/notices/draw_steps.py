@@ -43,14 +43,14 @@ def list_draw_steps(scope: Scope) -> list[NextStep]:
         subjects = [subject for _draw, subject in group]
         titles = [links[subject.id].title if subject.id in links else subject.code for subject in subjects]
         record = OpenRecord(
-            "draw",
-            draw.code,
-            " · ".join(titles[:TITLES_SHOWN]) + ("…" if titles[TITLES_SHOWN:] else ""),
-            STAGE,
-            draw.place_id,
-            Link("notices.lot", {"code": draw.code}),
-            subjects[0].cycle_id,
-            tuple(subject.code for subject in subjects if subject.kind in ("proposal", "project")),
+            kind="draw",
+            code=draw.code,
+            title=" · ".join(titles[:TITLES_SHOWN]) + ("…" if titles[TITLES_SHOWN:] else ""),
+            stage=STAGE,
+            place_id=draw.place_id,
+            page=Link("notices.lot", {"code": draw.code}),
+            cycle_id=subjects[0].cycle_id,
+            concerns=tuple(subject.code for subject in subjects if subject.kind in ("proposal", "project")),
         )
         steps.append(build_draw_step(draw, record, scope))
     return steps
@@ -63,13 +63,13 @@ def build_draw_step(draw: RandomDraw, record: OpenRecord, scope: Scope) -> NextS
         return NextStep("draw.rank", record, RANKING, facts=facts, not_before=scope.now)
     roles = get_roles("lot.enter_number")
     return NextStep(
-        "draw.enter_number",
-        record,
-        CONFIRM if draw.first_entered_by else ENTER,
-        Link("notices.lot", {"code": draw.code}),
-        facts,
-        roles,
-        scope.find_people(roles, draw.place_id, excluding=[draw.first_entered_by]),
+        name="draw.enter_number",
+        record=record,
+        what=CONFIRM if draw.first_entered_by else ENTER,
+        page=Link("notices.lot", {"code": draw.code}),
+        facts=facts,
+        roles=roles,
+        people=scope.find_people(roles, draw.place_id, excluding=[draw.first_entered_by]),
         not_before=draw.number_due_at,
     )
 

@@ -64,14 +64,14 @@ def _build_record(
 ) -> OpenRecord:
     title = display.title(notice)
     return OpenRecord(
-        "notice",
-        notice.code,
-        title.replace(notice.owner_code, subject.title) if subject else title,
-        RUNNING if notice.ends_at and now < notice.ends_at else ENDED,
-        notice.place_id,
-        Link("notices.notice", {"code": notice.code}),
-        notice.cycle_id,
-        held_codes,
+        kind="notice",
+        code=notice.code,
+        title=title.replace(notice.owner_code, subject.title) if subject else title,
+        stage=RUNNING if notice.ends_at and now < notice.ends_at else ENDED,
+        place_id=notice.place_id,
+        page=Link("notices.notice", {"code": notice.code}),
+        cycle_id=notice.cycle_id,
+        concerns=held_codes,
     )
 
 

@@ -72,7 +72,17 @@ def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetim
     filed_today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
     require(filed_today < rules.MOST_A_DAY, rules.TOO_MANY, count=filed_today)
     legal_standing = standing_of(by, notice, said.affected)
-    return _create_objection(by, notice, said, by.id, by.name, "web", legal_standing, now, now)
+    return _create_objection(
+        by,
+        notice,
+        said,
+        by.id,
+        public_name=by.name,
+        channel="web",
+        legal_standing=legal_standing,
+        received_at=now,
+        now=now,
+    )
 
 
 def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
@@ -187,7 +197,15 @@ def renew_objection(by: Actor, objection: Objection, now: datetime) -> Objection
     require(is_renewable(objection), rules.NOT_RENEWABLE)
     content = ObjectionInput(_get_subject(objection), objection.text, objection.shielded, objection.affected)
     return _create_objection(
-        by, notice, content, by.id, by.name, "web", objection.standing, objection.received_at, now
+        by,
+        notice,
+        content,
+        by.id,
+        public_name=by.name,
+        channel="web",
+        legal_standing=objection.standing,
+        received_at=objection.received_at,
+        now=now,
     )
 
 

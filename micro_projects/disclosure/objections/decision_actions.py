@@ -147,7 +147,13 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
     agreed = rules.panel_outcome([seat.outcome or "" for seat in votes], len(panel))
     if agreed:
         _finalise_decision(
-            by, [objection], notice, subjects, agreed, _join_majority_replies(votes, agreed), now
+            by,
+            [objection],
+            notice,
+            subjects,
+            outcome=agreed,
+            answer=_join_majority_replies(votes, agreed),
+            now=now,
         )
     elif len(votes) == len(panel):
         msgid = DEADLOCKED if handler_assignment.is_deadlocked(objection) else SPLIT

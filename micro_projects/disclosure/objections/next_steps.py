@@ -70,14 +70,14 @@ def _build_record(
     objection: Objection, notice: Notice, subjects: Sequence[SubjectRow], target: SubjectLink | None
 ) -> OpenRecord:
     return OpenRecord(
-        "objection",
-        objection.code,
-        format_objection_title(notice, target),
-        rules.STATES[objection.state],
-        notice.place_id,
-        Link("notices.objection", {"code": objection.code}),
-        notice.cycle_id,
-        tuple(subject.code for subject in subjects if subject.kind in ("proposal", "project")),
+        kind="objection",
+        code=objection.code,
+        title=format_objection_title(notice, target),
+        stage=rules.STATES[objection.state],
+        place_id=notice.place_id,
+        page=Link("notices.objection", {"code": objection.code}),
+        cycle_id=notice.cycle_id,
+        concerns=tuple(subject.code for subject in subjects if subject.kind in ("proposal", "project")),
     )
 
 

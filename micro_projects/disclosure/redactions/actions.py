@@ -53,7 +53,9 @@ def request(
     be redacted, or another request is pending. Copies of the parts in published corrections are requested with it.
     """
     row = _store_request(by, entry, log, names, ground, reference, now)
-    if request_together(by, find_in_corrections(entry, names), row.code, ground, reference, now):
+    if request_together(
+        by, find_in_corrections(entry, names), cause=row.code, ground=ground, reference=reference, now=now
+    ):
         row.cause = row.code
     return row
 

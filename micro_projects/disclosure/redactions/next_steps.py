@@ -48,12 +48,12 @@ def _build_own_wait(step: NextStep, scope: Scope) -> NextStep | None:
 def _build_step(redaction: Redaction, appeals: Sequence[RedactionAppeal], scope: Scope) -> NextStep:
     facts = {"code": redaction.code}
     record = OpenRecord(
-        "redaction",
-        redaction.code,
-        _("遮盖公开的内容（%(ground)s）", ground=_(rules.GROUNDS[redaction.ground])),
-        rules.STATES[redaction.state],
-        redaction.place_id,
-        Link("notices.redaction", facts),
+        kind="redaction",
+        code=redaction.code,
+        title=_("遮盖公开的内容（%(ground)s）", ground=_(rules.GROUNDS[redaction.ground])),
+        stage=rules.STATES[redaction.state],
+        place_id=redaction.place_id,
+        page=Link("notices.redaction", facts),
         confidential=redaction.state not in rules.SHOWN_STATES,
     )
     roles = get_roles("redaction.confirm")

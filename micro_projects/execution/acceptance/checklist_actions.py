@@ -89,7 +89,7 @@ def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime, r
         )
         skipped = kind == "not_applicable"
         require(reason.strip() or not (skipped and project.by_kind), SKIP_REASON_NEEDED)
-        _record_item_event(by, project, item, kind, reason if skipped else "", None, now)
+        _record_item_event(by, project, item, kind, text=reason if skipped else "", file_id=None, now=now)
     _advance_acceptance(by, project, acceptance, [], now)
 
 
@@ -107,7 +107,7 @@ def pass_again(
     """Pass a rectified checklist item after a supervisor has reinspected it."""
     acceptance = _require_inspectable_acceptance(by, project)
     item = acceptance_queries.item(acceptance.id, number)
-    _record_item_event(by, project, item, "passed", text, file_id, now)
+    _record_item_event(by, project, item, kind="passed", text=text, file_id=file_id, now=now)
     _advance_acceptance(by, project, acceptance, [], now)
 
 
@@ -158,7 +158,7 @@ def report_rectified(
     parties.require_contractor(by, project)
     item = acceptance_queries.item(_require_current_acceptance(project).id, number)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
-    _record_item_event(by, project, item, "answered", text, file_id, now)
+    _record_item_event(by, project, item, kind="answered", text=text, file_id=file_id, now=now)
     task_actions.complete_task(project, "rectify", now, item.id)
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
@@ -212,7 +212,7 @@ def _fail_item(by: Actor, project: Project, item: CheckItem, fault: Fault, now: 
     max_days = get_ruleset(project).rectify_days
     days = max_days if fault.days is None else fault.days
     require(1 <= days <= max_days, rules.DAYS_OVER, most=max_days)
-    _record_item_event(by, project, item, "failed", fault.text, fault.file_id, now)
+    _record_item_event(by, project, item, kind="failed", text=fault.text, file_id=fault.file_id, now=now)
     item.due_at = place_queries.due_after(now, days)
     task_actions.open_task(
         project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text
@@ -241,7 +241,7 @@ def _advance_acceptance(
             _disclose_faults(project, acceptance, failed, now)
         return
     if project.purchase and (milestone := queries.milestone(project.id, 1)).state == "delivered":
-        mark_inspected(by, project, milestone, "", None, now)
+        mark_inspected(by, project, milestone, text="", file_id=None, now=now)
     acceptance.cosigned_by = by.id
     acceptance.cosigned_at = now
     db.session.flush()

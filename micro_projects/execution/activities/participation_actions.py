@@ -29,7 +29,14 @@ def sign_up(by: Actor, activity: Activity, now: datetime, *, entry: RollEntry | 
     require(activity.takes_sign_ups, rules.NO_SIGN_UP)
     require(activity.capacity is None or queries.count_participants(activity) < activity.capacity, rules.FULL)
     participant = _add_participant(activity, person_id, now)
-    _audit_and_notify(by, "project.join_activity", activity, person_id, notifications.SIGNED_UP_FOR, now)
+    _audit_and_notify(
+        by,
+        act="project.join_activity",
+        activity=activity,
+        person_id=person_id,
+        text=notifications.SIGNED_UP_FOR,
+        now=now,
+    )
     return participant
 
 
@@ -114,7 +121,14 @@ def rate_activity(
     participant.satisfied = satisfied
     participant.rated_by_staff = by_staff
     participant.asked_to_rate = True
-    _audit_and_notify(by, "project.rate_activity", activity, person_id, notifications.RATED_FOR, now)
+    _audit_and_notify(
+        by,
+        act="project.rate_activity",
+        activity=activity,
+        person_id=person_id,
+        text=notifications.RATED_FOR,
+        now=now,
+    )
 
 
 def erase_participation(person_id: int) -> None:
@@ -143,7 +157,12 @@ def _release_place(by: Actor, activity: Activity, participant: Participant, now:
     assert participant.person_id is not None  # erasure keeps only those who attended
     db.session.delete(participant)
     _audit_and_notify(
-        by, "project.leave_activity", activity, participant.person_id, notifications.WITHDRAWN_FOR, now
+        by,
+        act="project.leave_activity",
+        activity=activity,
+        person_id=participant.person_id,
+        text=notifications.WITHDRAWN_FOR,
+        now=now,
     )
 
 

@@ -69,7 +69,16 @@ def _build_payment_step(assigner: Assigner, row: Any) -> NextStep | None:
     code = payment_code(row.code, row.number)
     page = _link_payment("projects.payment", row)
     stage = N_("暂缓付出") if row.is_held else STATES[row.sending]
-    record = OpenRecord("payment", code, row.title, stage, row.place_id, page, row.cycle_id, (row.code,))
+    record = OpenRecord(
+        kind="payment",
+        code=code,
+        title=row.title,
+        stage=stage,
+        place_id=row.place_id,
+        page=page,
+        cycle_id=row.cycle_id,
+        concerns=(row.code,),
+    )
     wait = NextStep(
         "payment.await_sending", record, AWAIT, facts={"number": row.number, "amount": row.amount}
     )
@@ -103,14 +112,14 @@ def _build_payment_step(assigner: Assigner, row: Any) -> NextStep | None:
 def _build_account_record(row: Any) -> OpenRecord:
     page = Link("projects.payments", {"code": row.code})
     return OpenRecord(
-        "payee_account",
-        row.code,
-        row.title,
-        N_("收款账户"),
-        row.place_id,
-        page,
-        row.cycle_id,
-        (row.code,),
+        kind="payee_account",
+        code=row.code,
+        title=row.title,
+        stage=N_("收款账户"),
+        place_id=row.place_id,
+        page=page,
+        cycle_id=row.cycle_id,
+        concerns=(row.code,),
         confidential=True,
     )
 
@@ -161,7 +170,14 @@ def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[Any]) -> It
         page = Link("funds.sources", {"code": row.code})
         form = _link_payment("projects.record_refund_sending", row)
         record = OpenRecord(
-            "refund", row.code, row.title, STATES["unsent"], row.place_id, page, row.cycle_id, (row.code,)
+            kind="refund",
+            code=row.code,
+            title=row.title,
+            stage=STATES["unsent"],
+            place_id=row.place_id,
+            page=page,
+            cycle_id=row.cycle_id,
+            concerns=(row.code,),
         )
         step = NextStep(
             "refund.record_sending", record, REFUND, form, {"amount": row.amount, "number": row.number}
@@ -192,12 +208,12 @@ def _build_area_record(scope: Scope, place_id: int, rows: Sequence[Any] = ()) ->
     page = _link_area("bank.overview", scope.paths[place_id])
     concerns = tuple(sorted({row.code for row in rows}))
     return OpenRecord(
-        "bank",
-        page.args["place"],
-        _("付款和对账"),
-        N_("等财务办理"),
-        place_id,
-        page,
+        kind="bank",
+        code=page.args["place"],
+        title=_("付款和对账"),
+        stage=N_("等财务办理"),
+        place_id=place_id,
+        page=page,
         concerns=concerns,
         confidential=not rows,
     )

@@ -101,7 +101,18 @@ class PerformanceRecord:
         return self.solved * 100 // self.answers if self.answers else None
 
 
-NEW = PerformanceRecord(0, 0, 0, 0, 0, 0, 0, 0, 0, ZERO)
+NEW = PerformanceRecord(
+    contracts=0,
+    replaced=0,
+    steps=0,
+    late=0,
+    returned=0,
+    failed=0,
+    findings=0,
+    answers=0,
+    solved=0,
+    penalty=ZERO,
+)
 """The record of a contractor that has never had a contract."""
 
 

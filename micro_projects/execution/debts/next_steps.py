@@ -33,7 +33,14 @@ def _list_steps(assigner: Assigner, debt: Debt) -> Iterator[NextStep]:
     facts = {"amount": debt.owed}
     page = Link("projects.payments", args)
     record = OpenRecord(
-        "debt", debt.code, debt.title, N_("欠款"), debt.place_id, page, debt.cycle_id, (debt.code,)
+        kind="debt",
+        code=debt.code,
+        title=debt.title,
+        stage=N_("欠款"),
+        place_id=debt.place_id,
+        page=page,
+        cycle_id=debt.cycle_id,
+        concerns=(debt.code,),
     )
     # The contractor repays outside this system, so its absence must not count as stuck.
     debtor = assigner.scope.filter_available([debt.representative_id])

@@ -141,7 +141,7 @@ def _register_bidder(by: Actor, project: Project, bid: Bid, now: datetime) -> Co
         for holding in by.holdings
         if holding.role == "officer" and project.path.startswith(holding.path)
     )
-    return add_provider(by, office, details, details.owner, bid.kind, now, on_paper=True)
+    return add_provider(by, office, details, contact=details.owner, kind=bid.kind, now=now, on_paper=True)
 
 
 def _create_procurement(by: Actor, project: Project, source: str, now: datetime) -> Procurement:

@@ -93,7 +93,9 @@ def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: dat
         return
     for giver in year_queries.list_other_batches(cycle_id):
         if amount := min(shortfall, year_queries.find_spare(giver.id, kind)):
-            _transfer_between_batches(by, giver, db.session.get_one(Cycle, cycle_id), kind, amount, now)
+            _transfer_between_batches(
+                by, giver, taker=db.session.get_one(Cycle, cycle_id), kind=kind, amount=amount, now=now
+            )
             shortfall -= amount
 
 

@@ -62,7 +62,14 @@ def _build_record(
 def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
     rows: Any = db.session.execute(*_select_top_ups(scope.place_ids)).all()
     for top_up, code, place_id in rows:
-        record = _build_record("top_up", top_up.number, code, top_up.cycle_id, place_id, _("追加拨款"))
+        record = _build_record(
+            kind="top_up",
+            number=top_up.number,
+            cycle_code=code,
+            cycle_id=top_up.cycle_id,
+            place_id=place_id,
+            title=_("追加拨款"),
+        )
         facts = {"amount": top_up.amount, "document": top_up.document}
         roles = frozenset(OFFICES) - {top_up.office}
         step = NextStep("funds.confirm_top_up", record, TOP_UP, facts=facts, roles=roles)
@@ -74,7 +81,14 @@ def _list_freeze_steps(scope: Scope) -> Iterator[NextStep]:
     for freeze, code, path, _year in freeze_queries.waiting():
         if path not in place_ids:
             continue
-        record = _build_record("freeze", freeze.number, code, freeze.cycle_id, place_ids[path], _("资金冻结"))
+        record = _build_record(
+            kind="freeze",
+            number=freeze.number,
+            cycle_code=code,
+            cycle_id=freeze.cycle_id,
+            place_id=place_ids[path],
+            title=_("资金冻结"),
+        )
         name, what, document, asked_by = (
             ("funds.confirm_thaw", THAW, freeze.thaw_document, freeze.thaw_asked_by)
             if freeze.state == "thaw_asked"
@@ -90,7 +104,12 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
     relations = load_relations([row.project_id for row in rows if row.project_id])
     for row in rows:
         record = _build_record(
-            "strike", row.number, row.code, row.cycle_id, row.place_id, row.title or _("追加拨款")
+            kind="strike",
+            number=row.number,
+            cycle_code=row.code,
+            cycle_id=row.cycle_id,
+            place_id=row.place_id,
+            title=row.title or _("追加拨款"),
         )
         facts = {"amount": row.amount, "document": row.document or "", "number": row.number}
         step = NextStep(

@@ -256,7 +256,7 @@ def reverse(
 
 def give_back(by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime) -> None:
     """Return to the project's sources money that came back after the contract ended and is no longer owed."""
-    _refund_to_sources(by, "settle", project, [("contracted", amount)], words, None, now)
+    _refund_to_sources(by, "settle", project, [("contracted", amount)], words, facts=None, now=now)
 
 
 def free_for_successor(

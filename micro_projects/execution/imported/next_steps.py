@@ -44,12 +44,12 @@ def list_steps(scope: Scope) -> list[NextStep]:
 def _build_step(finder: PeopleFinder, standing: Standing) -> NextStep:
     row = standing.row
     record = OpenRecord(
-        "project",
-        row.code,
-        row.title,
-        STAGE,
-        row.place_id,
-        Link("projects.show_imported", {"code": row.code}),
+        kind="project",
+        code=row.code,
+        title=row.title,
+        stage=STAGE,
+        place_id=row.place_id,
+        page=Link("projects.show_imported", {"code": row.code}),
     )
     if standing.notice and not standing.is_released:
         return NextStep("project.await_notice", record, N_("等公示生效"), not_before=standing.notice.ends_at)

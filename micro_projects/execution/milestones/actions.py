@@ -118,7 +118,7 @@ def inspect(
     require(passed or text.strip(), refusals.REASON_NEEDED)
     task_actions.complete_task(project, "inspect", now, milestone.id)
     if not passed:
-        _record_check(by, milestone, "inspection", False, text, file_id, now)
+        _record_check(by, milestone, kind="inspection", passed=False, text=text, file_id=file_id, now=now)
         _return_for_rework(by, project, milestone, text, untrue, now)
         return
     mark_inspected(by, project, milestone, text, file_id, now)
@@ -135,7 +135,7 @@ def mark_inspected(
     by: Actor, project: Project, milestone: Milestone, text: str, file_id: int | None, now: datetime
 ) -> None:
     """Record that a milestone passed inspection. The caller checks permissions."""
-    _record_check(by, milestone, "inspection", True, text, file_id, now)
+    _record_check(by, milestone, kind="inspection", passed=True, text=text, file_id=file_id, now=now)
     milestone.inspected_at = now
     milestone.inspected_by = by.id
     apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
@@ -164,7 +164,7 @@ def verify(
     MILESTONE.target(milestone.state, "verify")
     task_actions.complete_task(project, "verify", now, milestone.id)
     if not passed:
-        _record_check(by, milestone, "verification", False, text, None, now)
+        _record_check(by, milestone, kind="verification", passed=False, text=text, file_id=None, now=now)
         _return_for_rework(by, project, milestone, text, untrue, now)
         return
     mark_verified(by, project, milestone, text, now)
@@ -178,7 +178,7 @@ def verify(
 def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> None:
     """Record and publish that an inspected milestone is verified. The caller checks permissions."""
     require_other_person(by, "verify", milestone)
-    _record_check(by, milestone, "verification", True, text, None, now)
+    _record_check(by, milestone, kind="verification", passed=True, text=text, file_id=None, now=now)
     milestone.verified_at = now
     milestone.verified_by = by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)

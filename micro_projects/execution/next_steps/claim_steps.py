@@ -126,12 +126,12 @@ def _list_repair_claims(finder: PeopleFinder, project: OpenProject) -> Iterator[
         if amount and order_id not in unclaimed:
             people = finder.find_holders(project, frozenset({"contractor"})) & {person_id}
             yield NextStep(
-                "payment.request",
-                project.record,
-                CLAIM,
-                page,
-                {"amount": amount},
-                roles,
-                people,
+                name="payment.request",
+                record=project.record,
+                what=CLAIM,
+                page=page,
+                facts={"amount": amount},
+                roles=roles,
+                people=people,
                 optional=True,
             )

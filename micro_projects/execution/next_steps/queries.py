@@ -103,7 +103,15 @@ def is_in_scope(place_ids: Sequence[int], code: str, by_code: bool) -> ColumnEle
 def build_record(row: Any) -> OpenRecord:
     """Return a project as the record of a next step."""
     page = Link("projects.project", {"code": row.code})
-    return OpenRecord("project", row.code, row.title, STATES[row.state], row.place_id, page, row.cycle_id)
+    return OpenRecord(
+        kind="project",
+        code=row.code,
+        title=row.title,
+        stage=STATES[row.state],
+        place_id=row.place_id,
+        page=page,
+        cycle_id=row.cycle_id,
+    )
 
 
 def load_open_projects(scope: Scope) -> list[OpenProject]:

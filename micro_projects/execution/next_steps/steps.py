@@ -94,14 +94,14 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             page = project.build_link("projects.return_payment", number=task.number)
             roles = frozenset({"finance"})
             yield NextStep(
-                "payment.return",
-                project.record,
-                WRONG_BUYER,
-                page,
-                {"task": task.id},
-                roles,
-                finder.find_holders(project, roles),
-                task.due_at,
+                name="payment.return",
+                record=project.record,
+                what=WRONG_BUYER,
+                page=page,
+                facts={"task": task.id},
+                roles=roles,
+                people=finder.find_holders(project, roles),
+                due=task.due_at,
             )
         elif task.what in STEPS and not (task.what == "request_acceptance" and is_delivering):
             yield from _assign_step(

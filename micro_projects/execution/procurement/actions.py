@@ -72,7 +72,7 @@ def procure(
     require_unblocked(project, "procure")
     task_actions.complete_task(project, "procure", now)
     task_actions.complete_task(project, "purchase", now)
-    return _create_invitation(by, project, text, opens_at, 1, now, papers or {})
+    return _create_invitation(by, project, text, opens_at, attempt=1, now=now, documents=papers or {})
 
 
 def reinvite(
@@ -315,7 +315,13 @@ def seal_quotation(
     quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
     content = QuotationContent(
-        project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt()
+        project=project.code,
+        number=invitation.number,
+        contractor=firm.credit_code,
+        fen=amount.fen,
+        days=days,
+        text=text,
+        salt=sealing.salt(),
     )
     if quotation is None:
         quotation = Quotation(procurement_id=invitation.id, contractor_id=firm.id)

@@ -94,7 +94,13 @@ def add_provider(
     )
     person = people_actions.add_person(by, contact, now)
     people_actions.add_role_holding(
-        by, office.place_id, person.id, "contractor", now.astimezone(ZONE).date(), None, now
+        by,
+        office.place_id,
+        person.id,
+        "contractor",
+        from_on=now.astimezone(ZONE).date(),
+        until_on=None,
+        now=now,
     )
     contractor = Contractor(person_id=person.id, registered_at=now, on_paper=on_paper, kind=kind)
     contractor_actions.store_details(contractor, details, now)

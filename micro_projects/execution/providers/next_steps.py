@@ -39,7 +39,14 @@ def list_steps(scope: Scope) -> list[NextStep]:
         page = Link("projects.speaker", {"credit_code": row.credit_code})
         step = NextStep(
             "provider.hand_over_code",
-            OpenRecord("provider", row.credit_code, row.name, N_("等待激活码"), row.place_id, page),
+            OpenRecord(
+                kind="provider",
+                code=row.credit_code,
+                title=row.name,
+                stage=N_("等待激活码"),
+                place_id=row.place_id,
+                page=page,
+            ),
             N_("联系承接单位，发给激活码"),
             remedy=Remedy(N_("允许代录纸质材料"), page, _OFFICER, scope.find_people(_OFFICER, row.place_id)),
         )

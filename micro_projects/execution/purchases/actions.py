@@ -151,7 +151,9 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
         before_id, after_id = _add_repair_photos(by, project, milestone, purchase, now)
     else:
         for photo, metadata in purchase.photos:
-            evidence_actions.add(by, project, milestone, photo, project.title, metadata, False, now)
+            evidence_actions.add(
+                by, project, milestone, photo, project.title, metadata, show_spot=False, now=now
+            )
     milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
     claim_receipts(by, project, purchase.receipts, now)
     acceptance_actions.request_acceptance(
@@ -172,7 +174,7 @@ def _add_repair_photos(
     captions = (rules.BEFORE_REPAIR, rules.AFTER_REPAIR)
     require(len(purchase.photos) == len(captions), rules.REPAIR_PHOTOS_NEEDED)
     rows = [
-        evidence_actions.add(by, project, milestone, photo, caption, metadata, False, now)
+        evidence_actions.add(by, project, milestone, photo, caption, metadata, show_spot=False, now=now)
         for (photo, metadata), caption in zip(purchase.photos, captions, strict=True)
     ]
     before, after = (db.session.get_one(File, row.file_id) for row in rows)

@@ -196,7 +196,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     if draft.state in rules.SILENT:
         step = "reimburse" if project.purchase else "stand"
         apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
-    return _close_final_account(by, project, contract, late_penalty, draft.state, text, now)
+    return _close_final_account(by, project, contract, late_penalty, reply=draft.state, text=text, now=now)
 
 
 PAID = N_("核实的工作都已付清。")
@@ -252,7 +252,12 @@ def _close_final_account(
     balances = funds_queries.balances(project.id)
     remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - reserved
     project_actions.settle(
-        by, project.subject, build_message(REMAINDER, **params, remainder=remainder), None, now, reserved
+        by,
+        project.subject,
+        build_message(REMAINDER, **params, remainder=remainder),
+        facts=None,
+        now=now,
+        owed=reserved,
     )
     settlement = Settlement(
         project_id=project.id,

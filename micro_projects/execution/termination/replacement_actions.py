@@ -54,7 +54,7 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
     replacement = invite_contractor_response(
-        by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE_FIRST, only_contract=True
+        by, project, contract, reason, fault, now, letter=TO_SAY_ITS_SIDE_FIRST, only_contract=True
     )
     due = place_queries.due_after(replacement.hear_until or now, get_ruleset(project).vary_days)
     task_actions.open_task(project, "replace_finance", "finance", now, due=due)

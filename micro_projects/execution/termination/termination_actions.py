@@ -78,7 +78,9 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     contract = queries.contract(project.id)
     ruleset = get_ruleset(project)
     require(fault != "contractor" or queries.newest_contract(project.id), settlement_rules.WITHOUT_FIRM)
-    termination = invite_contractor_response(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
+    termination = invite_contractor_response(
+        by, project, contract, reason, fault, now, letter=TO_SAY_ITS_SIDE
+    )
     due = place_queries.due_after(termination.hear_until or now, ruleset.appeal_council_days)
     task_actions.open_task(project, "terminate_council", "council", now, due=due)
     message = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
@@ -230,7 +232,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
         )
     db.session.flush()
     open_claim_tasks(project, open_claims, now)
-    _disclose_termination(by, project, termination, held_back, demanded, now)
+    _disclose_termination(by, project, termination, owed=held_back, demanded=demanded, now=now)
     if contract is not None:
         sending_actions.announce_holds(project, contract, now)
     if termination.fault == "contractor" and not _was_replaced_for_fault(project):

@@ -255,7 +255,7 @@ def _build_proposal_text(need: Need) -> Text:
         for turn in queries.load_history(need.id)
     ]
     problem = "\n".join([queries.decrypt_need_text(need), "", f"邻里互助 {need.code}", *history])  # zh only
-    return Text(need.title, problem, "", "", "", "", ZERO)
+    return Text(need.title, problem, wish="", location="", beneficiaries="", kind="", estimate=ZERO)
 
 
 # Scheduled steps

@@ -29,12 +29,12 @@ def list_partner_steps(scope: Scope) -> list[NextStep]:
         NextStep(
             "partner.sign",
             OpenRecord(
-                "partner",
-                partner.code,
-                partner.name,
-                rules.PARTNER_STATES[partner.state],
-                partner.place_id,
-                Link("neighbourhood.partner", {"code": partner.code}),
+                kind="partner",
+                code=partner.code,
+                title=partner.name,
+                stage=rules.PARTNER_STATES[partner.state],
+                place_id=partner.place_id,
+                page=Link("neighbourhood.partner", {"code": partner.code}),
                 confidential=True,
             ),
             N_("看共建协议，签或者不签"),
@@ -78,7 +78,12 @@ def _build_need_step(
     page = Link("neighbourhood.need", {"code": need.code})
     stage = rules.STATES[need.state]
     record = OpenRecord(
-        "need", need.code, need.title or _("邻里需求%(code)s", code=need.code), stage, need.place_id, page
+        kind="need",
+        code=need.code,
+        title=need.title or _("邻里需求%(code)s", code=need.code),
+        stage=stage,
+        place_id=need.place_id,
+        page=page,
     )
     if need.state == "registered":
         people = scope.find_people(STAFF, need.place_id)

@@ -65,11 +65,11 @@ def report(
     contractor_id = _find_warranty_contractor_id(about, now)
     service_request = _register_project_request(
         about,
-        rules.kind_of(topic, contractor_id is not None),
-        topic,
-        reporting.reporter.id,
-        contractor_id,
-        now,
+        kind=rules.kind_of(topic, contractor_id is not None),
+        topic=topic,
+        reporter_id=reporting.reporter.id,
+        contractor_id=contractor_id,
+        now=now,
     )
     record_report(service_request, reporting, text, photo, now)
     _dispatch_by_topic(service_request, now)
@@ -142,7 +142,12 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     if queries.has_open(project.id, "unsolved"):
         return
     service_request = _register_project_request(
-        project, "unsolved", "other", _find_initiator_id(project, now), None, now
+        project,
+        kind="unsolved",
+        topic="other",
+        reporter_id=_find_initiator_id(project, now),
+        contractor_id=None,
+        now=now,
     )
     add_history_entry(service_request, "report", CLOCK_ACTOR, now)
     audit_trail.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)

@@ -184,12 +184,12 @@ def _describe_request(request: ServiceRequest, facts: _Facts, handlers: frozense
         title = f"{title} · {' '.join(report.text.split())[:EXCERPT_LENGTH]}"
     page = Link("neighbourhood.matter", {"code": request.code})
     return OpenRecord(
-        "matter",
-        request.code,
-        title,
-        rules.STATES[request.state],
-        request.place_id,
-        page,
+        kind="matter",
+        code=request.code,
+        title=title,
+        stage=rules.STATES[request.state],
+        place_id=request.place_id,
+        page=page,
         confidential=request.topic == "honesty",
     )
 
@@ -201,13 +201,13 @@ def _iter_urgent_steps(request: ServiceRequest, record: OpenRecord, facts: _Fact
     if urgent := facts.urgent_requests.get(request.id):
         roles = get_roles("proposal.urge")
         yield NextStep(
-            "matter.approve_urgent",
-            record,
-            N_("决定是否应急抢修：%(work)s，最多%(amount)s"),
-            page,
-            {"work": urgent.title, "amount": urgent.estimate},
-            roles,
-            scope.find_people(roles, request.place_id),
+            name="matter.approve_urgent",
+            record=record,
+            what=N_("决定是否应急抢修：%(work)s，最多%(amount)s"),
+            page=page,
+            facts={"work": urgent.title, "amount": urgent.estimate},
+            roles=roles,
+            people=scope.find_people(roles, request.place_id),
             due=midnight(urgent.at.astimezone(ZONE).date(), ZONE, later=1),
         )
     elif request.topic == "danger" and request.place_id in facts.places_with_reserve:

@@ -48,7 +48,15 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
     onboarding_actions.begin_calendar(range(today.year, today.year + onboarding_actions.YEARS), now)
     persons = _create_people(place, setup, now)
     for role, name in setup.holders.items():
-        people_actions.add_role_holding(CLOCK_ACTOR, place.id, persons[bare(name)].id, role, today, None, now)
+        people_actions.add_role_holding(
+            CLOCK_ACTOR,
+            place.id,
+            person_id=persons[bare(name)].id,
+            role=role,
+            from_on=today,
+            until_on=None,
+            now=now,
+        )
     db.session.flush()
     onboarding_actions.begin_disclosing(place, now)
     administrator = persons[bare(setup.holders["admin"])]
@@ -56,9 +64,11 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
     audit_trail.write_audit_entry(by, "founding.found", None, now, place=place.id)
     until = today + timedelta(days=round(365.25 * TERM_YEARS))
     for number, member in enumerate(setup.members, 1):
-        seat = seat_actions.make_seat(by, place, number, "group", EVERYBODY, None, today, now)
+        seat = seat_actions.make_seat(
+            by, place, number, kind="group", name=EVERYBODY, grid=None, from_on=today, now=now
+        )
         member_actions.seat_member(
-            by, place, persons[bare(member.name)].id, seat, "elected", today, until, now
+            by, place, persons[bare(member.name)].id, seat, "elected", from_on=today, until_on=until, now=now
         )
     _prepare_plan(by, place, setup, now)
     return people_actions.make_account(CLOCK_ACTOR, place.id, administrator, login, password_hash, now)
@@ -75,14 +85,18 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     else:
         days = schedule.suggest_days(year, today, earliest)
     phases = schedule.build_phases(days)
-    cycle_actions.save_plan(by, place, year, 1, ruleset.frozen().decode(), phases, now)
+    cycle_actions.save_plan(
+        by, place, year, batch=1, pack_json=ruleset.frozen().decode(), dates=phases, now=now
+    )
 
 
 def _create_place(setup: Setup, now: datetime) -> Place:
     """Create the root community with the wizard's choices."""
     code = area_names.code("community", setup.name, CODE_PREFIX, ())
     english = setup.name if setup.name.isascii() else area_names.english("community", setup.name)
-    place = place_actions.add_place(CLOCK_ACTOR, None, "community", code, setup.name, english, now)
+    place = place_actions.add_place(
+        CLOCK_ACTOR, parent=None, level="community", code=code, name=setup.name, name_en=english, now=now
+    )
     place.preset = setup.preset
     place.first_budget = setup.budget
     place.needs_id_number = False
@@ -147,5 +161,11 @@ def add_grids(by: Actor, place: Place, grid_names: Sequence[str], now: datetime)
         if name not in codes:
             codes[name] = area_names.code("grid", name, place.code, codes.values())
             place_actions.add_place(
-                by, place, "grid", codes[name], name, area_names.english("grid", name), now
+                by,
+                place,
+                level="grid",
+                code=codes[name],
+                name=name,
+                name_en=area_names.english("grid", name),
+                now=now,
             )

@@ -49,7 +49,7 @@ def assess_risk(
     if missing:
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
     require(clean_line(who), rules.REASON_NEEDED)
-    row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, None, now)
+    row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, confirms=None, now=now)
     audit_trail.write_audit_entry(
         by,
         "proposal.assess_risk",

@@ -62,7 +62,13 @@ def list_steps(scope: Scope) -> list[NextStep]:
             page = Link("cycles.next_batch", {"place": record.code, "year": year})
         steps.append(
             assign_step(
-                scope, record, {"moderator"}, name, OPEN_BATCH, page, facts={"count": len(record.concerns)}
+                scope,
+                record,
+                {"moderator"},
+                name,
+                what=OPEN_BATCH,
+                page=page,
+                facts={"count": len(record.concerns)},
             )
         )
     return steps

@@ -180,7 +180,7 @@ def supplement(
     by: Actor, kind: str, proposal: Proposal, now: datetime, *, why: str, correction: str | None = None
 ) -> Notice:
     """Post and return a supplementary notice of `kind` for one proposal, with a full notice period."""
-    return _post_supplements(by, kind, [proposal], now, why, correction)[0]
+    return _post_supplements(by, kind, [proposal], now, reason_code=why, correction=correction)[0]
 
 
 def _post_supplements(
@@ -318,7 +318,12 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
             urgent_actions.stop(proposal, notice.code, by, now)
     elif outcome == "fact":  # the decision's text is the correction
         _post_supplements(
-            by, notice.kind, proposals, now, "fact", objection_queries.upheld_answer(notice.id, ids[0])
+            by,
+            notice.kind,
+            proposals,
+            now,
+            reason_code="fact",
+            correction=objection_queries.upheld_answer(notice.id, ids[0]),
         )
     elif notice.kind == "D1" and outcome == "procedure":
         _post_supplements(

@@ -60,7 +60,14 @@ def _list_audit_steps(
     scope: Scope, audit: Audit, follow_ups: int, respondents: set[int]
 ) -> Iterator[NextStep]:
     page = Link("audits.audit", {"code": audit.code})
-    record = OpenRecord("audit", audit.code, audit.title, STATES[audit.state], audit.place_id, page)
+    record = OpenRecord(
+        kind="audit",
+        code=audit.code,
+        title=audit.title,
+        stage=STATES[audit.state],
+        place_id=audit.place_id,
+        page=page,
+    )
     auditors = frozenset(
         key
         for key in scope.find_people(_AUDITOR, audit.place_id)

@@ -117,7 +117,7 @@ def write_paper(
         if item is not None and (existing_paper.sample, existing_paper.rank) == item
     ]
     file = (
-        attach_file(by, document, audit.ref, audit.place_id, audit.path, title, now, public=False)
+        attach_file(by, document, audit.ref, audit.place_id, audit.path, alt=title, now=now, public=False)
         if document
         else None
     )

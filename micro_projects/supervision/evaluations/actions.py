@@ -89,7 +89,14 @@ def prepare_draw(
     )
     due = rules.number_due(now.astimezone(ZONE))
     draw = random_draws.prepare(
-        by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=snapshot.codes
+        by,
+        rules.PURPOSE,
+        project.subject,
+        [],
+        number_source=rules.number_source(due),
+        number_due_at=due,
+        now=now,
+        codes=snapshot.codes,
     )
     evaluation_draw = EvaluationDraw(
         project_id=project.id, number=number, lot_id=draw.id, grids=" ".join(snapshot.grids), asks_at=asks_at

@@ -72,14 +72,14 @@ def list_steps(scope: Scope) -> list[NextStep]:
             people = frozenset({viewer.id})
             steps.append(
                 NextStep(
-                    "evaluation.answer",
-                    record,
-                    ANSWER,
-                    Link("evaluations.evaluate", args),
-                    {},
-                    roles,
-                    people,
-                    row.closes_at,
+                    name="evaluation.answer",
+                    record=record,
+                    what=ANSWER,
+                    page=Link("evaluations.evaluate", args),
+                    facts={},
+                    roles=roles,
+                    people=people,
+                    due=row.closes_at,
                     optional=True,
                 )
             )
@@ -88,14 +88,14 @@ def list_steps(scope: Scope) -> list[NextStep]:
             people = scope.find_people(HELPERS, row.place_id, excluding=recused)
             steps.append(
                 NextStep(
-                    "evaluation.collect",
-                    record,
-                    HELP,
-                    Link("evaluations.asked", args),
-                    {"silent": row.silent},
-                    HELPERS,
-                    people,
-                    row.closes_at,
+                    name="evaluation.collect",
+                    record=record,
+                    what=HELP,
+                    page=Link("evaluations.asked", args),
+                    facts={"silent": row.silent},
+                    roles=HELPERS,
+                    people=people,
+                    due=row.closes_at,
                     optional=True,
                 )
             )

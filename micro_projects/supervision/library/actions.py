@@ -130,7 +130,7 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     text = redact_version(source.text) if source.text else None
     problem, wish = (or_blank(text.problem), or_blank(text.wish)) if text else ("", "")
     cost = min(past.spent, cycle.pack.cap(past.kind))
-    draft_text = Text(past.title, problem, wish, "", "", past.kind, cost)
+    draft_text = Text(past.title, problem, wish, location="", beneficiaries="", kind=past.kind, estimate=cost)
     proposal = proposal_actions.draft(by, cycle, draft_text, now)
     proposal.copied_from_id = past.project_id
     db.session.flush()

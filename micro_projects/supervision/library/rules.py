@@ -128,12 +128,12 @@ def guidance(found: Sequence[PastPrice], text: str) -> Guidance | None:
     has_common_unit = shared >= min(ENOUGH, len(past))
     return Guidance(
         past,
-        Money(min(costs)),
-        Money(max(costs)),
-        unit if has_common_unit else "",
-        Money(min(prices)) if has_common_unit else None,
-        Money(max(prices)) if has_common_unit else None,
-        number_of(text, unit) if has_common_unit else None,
+        low=Money(min(costs)),
+        high=Money(max(costs)),
+        unit=unit if has_common_unit else "",
+        each_low=Money(min(prices)) if has_common_unit else None,
+        each_high=Money(max(prices)) if has_common_unit else None,
+        typed=number_of(text, unit) if has_common_unit else None,
     )
 
 

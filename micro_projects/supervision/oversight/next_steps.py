@@ -64,25 +64,25 @@ def _list_call_steps(scope: Scope, calls: Sequence[Any]) -> Iterator[NextStep]:
             what = PANEL_DRAW if call.panel_id else LOT
             people = scope.find_people(roles, call.place_id)
             yield NextStep(
-                "supervision.prepare_lot",
-                record,
-                what,
-                Link("oversight.lot", args),
-                {},
-                roles,
-                people,
-                call.lot_due_at,
+                name="supervision.prepare_lot",
+                record=record,
+                what=what,
+                page=Link("oversight.lot", args),
+                facts={},
+                roles=roles,
+                people=people,
+                due=call.lot_due_at,
             )
         elif is_needed:
             yield from _iter_vacancy_steps(scope, call)
             yield NextStep(
-                "supervision.recruit",
-                record,
-                RECRUIT_OR_NAME if call.panel_id and call.vacant_since else RECRUIT,
-                Link("oversight.project", args),
-                {},
-                roles,
-                scope.find_people(roles, call.place_id),
+                name="supervision.recruit",
+                record=record,
+                what=RECRUIT_OR_NAME if call.panel_id and call.vacant_since else RECRUIT,
+                page=Link("oversight.project", args),
+                facts={},
+                roles=roles,
+                people=scope.find_people(roles, call.place_id),
             )
 
 
@@ -116,13 +116,13 @@ def _list_resident_steps(
         args = {"code": call.code}
         if project.serves and call.state not in rules.REPORTING:
             yield NextStep(
-                "supervision.visit",
-                record,
-                SERVE,
-                Link("oversight.phone_visit", args),
-                {},
-                frozenset({"supervisor"}),
-                people,
+                name="supervision.visit",
+                record=record,
+                what=SERVE,
+                page=Link("oversight.phone_visit", args),
+                facts={},
+                roles=frozenset({"supervisor"}),
+                people=people,
                 optional=True,
             )
         elif not project.serves and call.panel_id not in panels:
@@ -130,13 +130,13 @@ def _list_resident_steps(
             what = PANEL_CALL if call.panel_id else CALL
             due = None if call.vacant_since or call.is_neglected else call.consent_until
             yield NextStep(
-                "supervision.volunteer",
-                record,
-                what,
-                Link("oversight.call", args),
-                {},
-                frozenset({"resident"}),
-                people,
-                due,
+                name="supervision.volunteer",
+                record=record,
+                what=what,
+                page=Link("oversight.call", args),
+                facts={},
+                roles=frozenset({"resident"}),
+                people=people,
+                due=due,
                 optional=True,
             )

@@ -134,7 +134,9 @@ def cast_by_code(
     permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
     require_in_time(round_, now)
     entry_id = _USE_CODE_BY_KIND[proof.kind](round_.id, proof.id)
-    receipt = casting.put_ballot(round_, entry_id, proof.kind, ballot, word, now, sheet=sheet)
+    receipt = casting.put_ballot(
+        round_, entry_id, channel=proof.kind, ballot=ballot, word=word, now=now, sheet=sheet
+    )
     audit_trail.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
     return receipt
 

@@ -122,5 +122,5 @@ def count(data: RoundData, rule: Rule, ties: Ties) -> Count:
             require(project in indexes, UNKNOWN_IN_GROUP, group=group, project=project)
     vote_counts = votes(data)
     project_scores = dict(vote_counts) if data.form == "approval" else scores(data)
-    scored_round = ScoredRound(data, rule, ties, vote_counts, project_scores, indexes)
+    scored_round = ScoredRound(data, rule, ties, votes=vote_counts, scores=project_scores, places=indexes)
     return Count(scored_round, RULES[rule.name](scored_round))

@@ -335,7 +335,15 @@ def _prepare_tie_draw(by: Actor, round_: Round, now: datetime) -> RandomDraw:
     lines = queries.projects(round_.id)
     by_id = {line.id: line.code for line in lines}
     due = rules.number_due(now, place_queries.calendar().zone)
-    draw = random_draws.prepare(by, "tie", round_.subject, list(by_id), round_.number_source, due, now)
+    draw = random_draws.prepare(
+        by,
+        purpose="tie",
+        subject=round_.subject,
+        members=list(by_id),
+        number_source=round_.number_source,
+        number_due_at=due,
+        now=now,
+    )
     draw_codes = {
         entrant.code: by_id[entrant.member_id] for entrant in decryption_queries.lot_places(draw.id)
     }

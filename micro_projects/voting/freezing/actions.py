@@ -267,12 +267,12 @@ def freeze(
     current_opinions = opinion_queries.in_force([proposal.id for proposal in ready])
     lines = [
         _build_ballot_row(
-            subject.id,
-            position,
-            proposal,
-            versions[proposal.id],
-            group_labels.get(proposal.id, ""),
-            current_opinions.get(proposal.id),
+            round_id=subject.id,
+            position=position,
+            proposal=proposal,
+            version=versions[proposal.id],
+            group=group_labels.get(proposal.id, ""),
+            opinion=current_opinions.get(proposal.id),
         )
         for position, proposal in enumerate(ready, start=1)
     ]

@@ -138,7 +138,9 @@ def extend_explanation_deadline(by: Actor, round_: Round, now: datetime) -> bool
     permit(by, "round.run", round_.place_id, round_.path)
     first_difference = reconciliation_queries.first_found(round_.id)
     if new_deadline := outage_deadlines.later_end(first_difference.opened_at, first_difference.due_at, now):
-        _request_explanation(by, round_, reconciliation_queries.lines(round_), LONGER, new_deadline, now)
+        _request_explanation(
+            by, round_, reconciliation_queries.lines(round_), LONGER, until=new_deadline, now=now
+        )
     return new_deadline is not None
 
 

@@ -26,9 +26,9 @@ def list_steps(scope: Scope) -> list[NextStep]:
             scope,
             row.record,
             get_roles("round.explain"),
-            "round.explain",
-            N_("书面说明票数差异"),
-            row.link_to("voting.reconciliation"),
+            name="round.explain",
+            what=N_("书面说明票数差异"),
+            page=row.link_to("voting.reconciliation"),
             due=deadlines[row.round],
         )
         for row in rows

@@ -61,7 +61,7 @@ def cast(
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
     voter_status = queries.get_voter_status(round_.id, by.id)
-    sealed = casting.seal(round_, voter_status, "web", ballot, word, now, sheet=sheet)
+    sealed = casting.seal(round_, voter_status, channel="web", ballot=ballot, word=word, now=now, sheet=sheet)
     casting.write([sealed])
     audit_trail.write_at_once([(by, "ballot.cast", round_.ref)], now)
     return sealed.receipt
@@ -101,7 +101,13 @@ def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.R
             ballot = submission.read(round_.form)
             sealed.append(
                 casting.seal(
-                    round_, voter_status, "web", ballot, submission.word, now, sheet=submission.sheet
+                    round_,
+                    voter_status,
+                    channel="web",
+                    ballot=ballot,
+                    word=submission.word,
+                    now=now,
+                    sheet=submission.sheet,
                 )
             )
         except Refused as refused:

@@ -76,7 +76,14 @@ def draw(
     require(1 <= size <= len(population), rules.WRONG_SIZE, most=len(population))
     due = number_due(now, place_queries.calendar().zone)
     random_draw = random_draws.prepare(
-        by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=population
+        by,
+        rules.PURPOSE,
+        round_.subject,
+        [],
+        round_.number_source,
+        number_due_at=due,
+        now=now,
+        codes=population,
     )
     sample = MarkSample(
         round_id=round_.id,

@@ -41,7 +41,7 @@ def notify_trustees_on_freeze(round_: Round, by: Actor, now: datetime) -> None:
     """Ask the eligible key trustees of a newly frozen round to take their shares."""
     if queries.has_trustees(round_):
         for seat, person_ids in _find_pending_trustees(round_, "take", now).items():
-            notifications.ask(person_ids, round_, seat, "take", return_by(round_), now)
+            notifications.ask(person_ids, round_, seat, step="take", until=return_by(round_), now=now)
 
 
 def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
@@ -233,7 +233,7 @@ def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
     """Notify the trustees who have not yet completed `step` ("take" or "return")."""
     permit(by, "round.run", round_.place_id, round_.path)
     for seat, person_ids in _find_pending_trustees(round_, step, now).items():
-        notifications.ask(person_ids, round_, seat, step, return_by(round_), now)
+        notifications.ask(person_ids, round_, seat, step, until=return_by(round_), now=now)
     audit_trail.write_audit_entry(by, "round.remind_keepers", round_.ref, now, step=step)
 
 
@@ -242,7 +242,7 @@ def report_late_trustees(by: Actor, round_: Round, step: str, now: datetime) -> 
     permit(by, "round.run", round_.place_id, round_.path)
     missing = _find_pending_trustees(round_, step, now)
     for seat, person_ids in missing.items():
-        notifications.ask(person_ids, round_, seat, step, return_by(round_), now)
+        notifications.ask(person_ids, round_, seat, step, until=return_by(round_), now=now)
     audit_trail.write_audit_entry(by, "round.keepers_late", round_.ref, now, step=step, seats=sorted(missing))
     shortfall = len(missing) if step == "take" else mnemonics.NEEDED - (mnemonics.SHARES - len(missing))
     facts: dict[str, Any] = {"keepers": [{"role": seat} for seat in missing], "step": step}

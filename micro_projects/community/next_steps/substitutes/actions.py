@@ -44,7 +44,7 @@ def name_substitute(
     leave_rules.require_end_date(until_on, today, leave_rules.LONGEST_TERM)
     holder_ids = {holder.person_id for holder in people_queries.holders(place.path, now, [opening.role])}
     holding = people_actions.add_role_holding(
-        by, place.id, person_id, opening.role, today, until_on, now, acting=True
+        by, place.id, person_id, opening.role, from_on=today, until_on=until_on, now=now, acting=True
     )
     db.session.flush()
     substitution = Substitution(

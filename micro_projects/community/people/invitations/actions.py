@@ -102,5 +102,5 @@ def reserve_account(by: Actor, place: Place, newcomer: Newcomer, login: str, now
     permit(by, "people.add_account", place.id, place.path)
     person = db.session.get_one(Person, person_for(by, newcomer, now))
     if db.session.get(Account, person.id) is None:
-        people_actions.add_account(by, place, person, require_login(login), "", now)
+        people_actions.add_account(by, place, person, login=require_login(login), password_hash="", now=now)
     return person.id

@@ -93,7 +93,7 @@ def compare(brought: Sequence[ImportedLine], standing: Sequence[CurrentResident]
     for fits in (_is_same_person, _may_be_same_person):
         name_pairs, new, unmatched = _pair_by_name(new, unmatched, fits)
         pairs += name_pairs
-    comparison = Comparison([], unmatched, [], [], 0, [])
+    comparison = Comparison([], unmatched, changed=[], older=[], same=0, faults=[])
     for newcomer in new:
         if newcomer.number is None:
             comparison.faults.append(Fault(newcomer.line.line, NO_NUMBER))

@@ -109,14 +109,14 @@ def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLin
     band, sex = _derive_age_band_and_sex(number, today)
     return RollLine(
         row.line,
-        cells["name"],
-        number,
-        cells.get("phone", ""),
-        household,
-        grids.get(grid),
-        cells.get("age_band") or band,
-        cells.get("sex") or sex,
-        _parse_address_parts(cells),
+        name=cells["name"],
+        national_id=number,
+        phone=cells.get("phone", ""),
+        household=household,
+        grid_id=grids.get(grid),
+        age_band=cells.get("age_band") or band,
+        sex=cells.get("sex") or sex,
+        home=_parse_address_parts(cells),
     ), row_faults
 
 

@@ -265,7 +265,7 @@ def add_items(
             motion.due.title,
             motion.due.text,
             motion.due,
-            urls.get(motion.due.subject, ""),
+            url=urls.get(motion.due.subject, ""),
         )
         for number, motion in enumerate(due, after + 1)
     ]
@@ -275,8 +275,8 @@ def add_items(
             number,
             now,
             rules.FREE,
-            build_message(TOPIC, topic=topic),
-            build_message(AS_TYPED, text=topic),
+            title=build_message(TOPIC, topic=topic),
+            text=build_message(AS_TYPED, text=topic),
         )
         for number, topic in enumerate(topics, after + len(items) + 1)
     ]

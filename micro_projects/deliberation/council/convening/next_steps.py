@@ -123,12 +123,12 @@ def _index_agendas(scope: Scope) -> dict[tuple[str, int | None], OpenSession]:
 def _build_council_record(scope: Scope, place_id: int) -> OpenRecord:
     code = get_place_code(scope, place_id)
     return OpenRecord(
-        "session",
-        f"{code}-S",
-        _("下一次议事会会议"),
-        N_("还没有通知"),
-        place_id,
-        Link("council.sessions", {"place": code}),
+        kind="session",
+        code=f"{code}-S",
+        title=_("下一次议事会会议"),
+        stage=N_("还没有通知"),
+        place_id=place_id,
+        page=Link("council.sessions", {"place": code}),
     )
 
 
@@ -161,9 +161,9 @@ def _build_convening_step(scope: Scope, place_id: int, motions: Sequence[Awaited
         scope,
         record,
         {"moderator"},
-        "session.convene",
-        CONVENE,
-        Link("council.convene", record.page.args),
+        name="session.convene",
+        what=CONVENE,
+        page=Link("council.convene", record.page.args),
         due=due,
         facts={"n": len(motions)},
         optional=optional,
@@ -251,7 +251,13 @@ def _iter_third_attempts(scope: Scope, calls: Sequence[NextStep]) -> Iterator[Ne
         if rules.may_call_third(history[call.record.place_id]):
             page = Link("council.convene", {**call.record.page.args, "third": 1})
             yield assign_step(
-                scope, call.record, {"officer"}, "session.convene_third", THIRD, page, optional=True
+                scope,
+                call.record,
+                {"officer"},
+                name="session.convene_third",
+                what=THIRD,
+                page=page,
+                optional=True,
             )
 
 

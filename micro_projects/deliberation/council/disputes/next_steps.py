@@ -32,13 +32,13 @@ def list_steps(scope: Scope) -> list[NextStep]:
         page = Link("council.show_disputes", {"code": subject.code})
         title = _("议事会会议%(code)s", code=subject.code)
         record = OpenRecord(
-            "session",
-            subject.code,
-            title,
-            N_("有到会成员提出记录不实"),
-            subject.place_id,
-            page,
-            subject.cycle_id,
+            kind="session",
+            code=subject.code,
+            title=title,
+            stage=N_("有到会成员提出记录不实"),
+            place_id=subject.place_id,
+            page=page,
+            cycle_id=subject.cycle_id,
         )
         involved = [person.id for person in scope.actors.values() if not queries.is_uninvolved(paper, person)]
         steps[subject.id] = assign_step(

@@ -156,7 +156,7 @@ def announce_signer_draw(
     people = _list_eligible_signers(state.load_session_state(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
     return _prepare_signer_draw(
-        by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now
+        by, session, minutes, people, source or DICE, due_at=due_at or rounded_up(now + SOON), now=now
     )
 
 
@@ -175,7 +175,9 @@ def _prepare_signer_draw(
     sitting = {member.person_id for member in queries.members(session.place_id, now.astimezone(ZONE).date())}
     in_office = [person_id for person_id in people if person_id in sitting]
     candidates = in_office if len(in_office) >= rules.SIGNERS else people
-    draw = random_draws.prepare(by, LOT_PURPOSE, session.subject, candidates, source, due_at, now)
+    draw = random_draws.prepare(
+        by, LOT_PURPOSE, session.subject, candidates, number_source=source, number_due_at=due_at, now=now
+    )
     minutes.lot_id = draw.id
     return draw
 
@@ -405,7 +407,9 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
         _appoint_signers(session, minutes, people, now)
     else:
         # The first draw's number is public by now, so a new one is needed.
-        _prepare_signer_draw(by, session, minutes, people, DICE, place_queries.due_after(now, 1), now)
+        _prepare_signer_draw(
+            by, session, minutes, people, DICE, due_at=place_queries.due_after(now, 1), now=now
+        )
     audit_trail.write_audit_entry(by, "minutes.redraw", session.ref, now)
 
 
@@ -456,10 +460,10 @@ def _list_finalized_motions(session_state: state.SessionState) -> list[Finalized
             item.purpose,
             item.subject_id,
             choice,
-            motion.ayes or 0,
-            motion.noes or 0,
-            motion.abstentions or 0,
-            item.text_zh,
+            yes=motion.ayes or 0,
+            no=motion.noes or 0,
+            abstain=motion.abstentions or 0,
+            text=item.text_zh,
         )
         for item, motion, choice in session_state.decisive()
     ]

@@ -64,7 +64,9 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     for challenge in recusal_queries.open_challenges(item.id):
         put_recusal(by, session, session_state, item, challenge, now)
     if item.purpose != rules.FREE:
-        motion = new_motion(session, session_state, item, "main", item.text, item.text_facts, now)
+        motion = new_motion(
+            session, session_state, item, kind="main", text=item.text, facts=item.text_facts, now=now
+        )
         audit_trail.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
@@ -82,7 +84,14 @@ def put_recusal(
     """
     text = build_message(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
-        session, hall, item, "recuse", text.msgid, facts_of(text), now, target_id=challenge.person_id
+        session,
+        hall,
+        item,
+        kind="recuse",
+        text=text.msgid,
+        facts=facts_of(text),
+        now=now,
+        target_id=challenge.person_id,
     )
     audit_trail.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
@@ -165,7 +174,15 @@ def move_motion(
     require(text or sentence.msgid != AS_TYPED, refusals.EMPTY_TEXT)
     facts = facts_of(sentence)
     motion = new_motion(
-        session, session_state, item, kind, sentence.msgid, facts, now, mover_id=mover, amends_id=amended
+        session,
+        session_state,
+        item,
+        kind,
+        text=sentence.msgid,
+        facts=facts,
+        now=now,
+        mover_id=mover,
+        amends_id=amended,
     )
     audit_trail.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind=kind, mover=mover
@@ -200,10 +217,10 @@ def move_new_item(
         session,
         session_state,
         item,
-        "main",
-        AS_TYPED,
-        facts_of(build_message(AS_TYPED, text=text)),
-        now,
+        kind="main",
+        text=AS_TYPED,
+        facts=facts_of(build_message(AS_TYPED, text=text)),
+        now=now,
         mover_id=mover,
     )
     audit_trail.write_audit_entry(
@@ -383,10 +400,10 @@ def divide(
             session,
             session_state,
             item,
-            "main",
-            AS_TYPED,
-            facts_of(build_message(AS_TYPED, text=part.strip())),
-            now,
+            kind="main",
+            text=AS_TYPED,
+            facts=facts_of(build_message(AS_TYPED, text=part.strip())),
+            now=now,
             mover_id=motion.moved_by,
             seconder_id=motion.seconded_by,
             part=f"{motion.part}.{number}".lstrip("."),

@@ -63,7 +63,7 @@ def recuse(
         require(attendance is not None and attendance.channel != "online", refusals.WORD_ONLY_IN_ROOM)
         is_being_voted = session_state.voting is not None and session_state.voting.item_id == item.id
         require(not (is_being_voted and has_voted_now(session_state, person_id)), vote_refusals.VOTED_NOW)
-    record_recusal(by, session_state, item, person_id, "declared", reason, now)
+    record_recusal(by, session_state, item, person_id, source="declared", reason=reason, now=now)
     audit_trail.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
 
 
@@ -89,19 +89,27 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
     for item, grounds in zip(subjects, grounds_per_item, strict=True):
         ordered_ids = {person_id for item_id, person_id in ordered if item_id == item.id} & members
         for person_id in sorted(ordered_ids - grounds.keys() - session_state.recused(item)):
-            record_recusal(None, session_state, item, person_id, "challenged", recusal_rules.GRANTED, now)
+            record_recusal(
+                by=None,
+                hall=session_state,
+                item=item,
+                person_id=person_id,
+                source="challenged",
+                reason=recusal_rules.GRANTED,
+                now=now,
+            )
             for challenge in recusal_queries.still_open(item.id, person_id):
                 _close_challenge(challenge, "settle", None, now)
         for person_id in sorted(grounds.keys() - session_state.recused(item)):
             ground = grounds[person_id]
             record_recusal(
-                None,
-                session_state,
-                item,
-                person_id,
-                "found",
-                recusal_rules.GROUNDS[ground],
-                now,
+                by=None,
+                hall=session_state,
+                item=item,
+                person_id=person_id,
+                source="found",
+                reason=recusal_rules.GROUNDS[ground],
+                now=now,
                 ground=ground,
             )
 
@@ -241,7 +249,15 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
     open_challenges = recusal_queries.still_open(challenge.item_id, challenge.person_id)
     if carried and not recusal_queries.is_recused(item.id, challenge.person_id):
         session_state = state.load_session_state(db.session.get_one(CouncilSession, item.session_id))
-        record_recusal(by, session_state, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
+        record_recusal(
+            by,
+            session_state,
+            item,
+            challenge.person_id,
+            source="challenged",
+            reason=recusal_rules.CARRIED,
+            now=now,
+        )
     for open_challenge in open_challenges:
         _close_challenge(open_challenge, "carry" if carried else "lose", by, now)
 

@@ -209,7 +209,9 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     vacancy = queries.open_vacancy(seat.id)
     today = now.astimezone(ZONE).date()
     since = max(today, vacancy.since_on) if vacancy else today
-    member_actions.seat_member(by, place, row.winner_id, seat, row.how, since, row.until_on, now)
+    member_actions.seat_member(
+        by, place, row.winner_id, seat, row.how, from_on=since, until_on=row.until_on, now=now
+    )
 
 
 def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:

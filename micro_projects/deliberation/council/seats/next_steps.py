@@ -40,12 +40,12 @@ def list_steps(scope: Scope) -> list[NextStep]:
 def _build_seat_record(place: Place, number: int) -> OpenRecord:
     page = Link("council.council_seat", {"place": place.code, "number": number})
     return OpenRecord(
-        "seat",
-        f"{place.code}-SEAT{number}",
-        _("议事会第%(number)d席", number=number),
-        N_("空缺"),
-        place.id,
-        page,
+        kind="seat",
+        code=f"{place.code}-SEAT{number}",
+        title=_("议事会第%(number)d席", number=number),
+        stage=N_("空缺"),
+        place_id=place.id,
+        page=page,
     )
 
 
@@ -70,9 +70,9 @@ def _iter_by_election_steps(scope: Scope) -> Iterator[NextStep]:
                 scope,
                 record,
                 ORGANISERS,
-                "seat.announce",
-                BY_ELECTION,
-                Link("council.announce", record.page.args),
+                name="seat.announce",
+                what=BY_ELECTION,
+                page=Link("council.announce", record.page.args),
                 due=midnight(vacancy.due_on, ZONE, 1),
             )
 
@@ -92,10 +92,10 @@ def _iter_membership_steps(scope: Scope) -> Iterator[NextStep]:
         yield offer_to_viewer(
             scope,
             build_record(place_ids[code]),
-            "council_member",
-            "seat.declare",
-            DECLARE,
-            Link("council.interests", {"place": code}),
+            role="council_member",
+            name="seat.declare",
+            what=DECLARE,
+            page=Link("council.interests", {"place": code}),
         )
     for code, token, name in queries.off_roll(viewer.paths("admin"), scope.now.astimezone(ZONE).date()):
         if code in place_ids:
@@ -103,9 +103,9 @@ def _iter_membership_steps(scope: Scope) -> Iterator[NextStep]:
             yield offer_to_viewer(
                 scope,
                 build_record(place_ids[code]),
-                "admin",
-                "seat.end",
-                OFF_ROLL,
-                page,
+                role="admin",
+                name="seat.end",
+                what=OFF_ROLL,
+                page=page,
                 facts={"name": name},
             )

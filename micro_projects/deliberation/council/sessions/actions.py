@@ -92,8 +92,8 @@ def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaI
         number,
         now,
         rules.FREE,
-        build_message(TOPIC, topic=topic),
-        build_message(AS_TYPED, text=topic),
+        title=build_message(TOPIC, topic=topic),
+        text=build_message(AS_TYPED, text=topic),
     )
     db.session.add(item)
     db.session.flush()

@@ -86,21 +86,28 @@ def _iter_summary_steps(
         barred_ids = {person_id for person_id in council_ids if not writers.select_for(person_id, rows)}
         if barred_ids == council_ids and writers.members_stand_in:
             step = assign_step(
-                scope, record, {"moderator"}, "cycle.request_session", NO_WRITER, page, due=due
+                scope, record, {"moderator"}, name="cycle.request_session", what=NO_WRITER, page=page, due=due
             )
         else:
             step = assign_step(
                 scope,
                 record,
                 roles if writers.members_stand_in else {"moderator"},
-                "cycle.summarise",
-                WRITE,
-                page,
+                name="cycle.summarise",
+                what=WRITE,
+                page=page,
                 excluding=barred_ids,
                 due=due,
             )
         busy_ids = step.people
         yield step
     yield assign_step(
-        scope, batch.record, roles, "cycle.follow_discussion", FOLLOW, page, excluding=busy_ids, optional=True
+        scope,
+        batch.record,
+        roles,
+        name="cycle.follow_discussion",
+        what=FOLLOW,
+        page=page,
+        excluding=busy_ids,
+        optional=True,
     )

@@ -45,7 +45,7 @@ def comment(
     """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in comment_rules.STANCES, rules.UNKNOWN_CHOICE)
-    row = _store_comment(by, proposal, stance, None, words, now, entry)
+    row = _store_comment(by, proposal, stance, parent_id=None, text=words, now=now, entry=entry)
     attach_photo(by, proposal, "comment", row.id, photo, now)
     if row.author_id != proposal.author_id:
         notifications.send([proposal.author_id], notifications.COMMENTED, proposal, now)
@@ -69,7 +69,7 @@ def reply(
     require(parent.proposal_id == proposal.id, comment_rules.NO_COMMENT)
     require(parent.parent_id is None, comment_rules.ONE_LEVEL)
     require(not queries.is_hidden(parent.id), comment_rules.COMMENT_HIDDEN)
-    row = _store_comment(by, proposal, "", parent.id, words, now, entry)
+    row = _store_comment(by, proposal, stance="", parent_id=parent.id, text=words, now=now, entry=entry)
     if row.author_id != parent.author_id:
         notifications.send([parent.author_id], notifications.REPLIED, proposal, now)
     return row

@@ -35,7 +35,9 @@ def write(
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = _resolve_resident_id(by, proposal, entry)
-    return _add_argument(by, proposal, side, clean_line(words), resident_id, None, now)
+    return _add_argument(
+        by, proposal, side, argument_text=clean_line(words), author=resident_id, comment=None, now=now
+    )
 
 
 def quote_comment(
@@ -58,7 +60,9 @@ def quote_comment(
     if comment.author_id != by.person_id:  # it is published under another person's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
         require(same_side and rules.whole_sentences(comment_text, words), rules.NOT_WHOLE)
-    return _add_argument(by, proposal, side, words, comment.author_id, comment, now)
+    return _add_argument(
+        by, proposal, side, argument_text=words, author=comment.author_id, comment=comment, now=now
+    )
 
 
 def _add_argument(

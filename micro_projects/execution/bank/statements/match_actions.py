@@ -172,20 +172,20 @@ def settle(
     )
     review_actions.supersede_pending(by, [line.id], now)
     if choice in rules.GROUNDS:
-        explain_actions.explain_or_propose(by, place, line, choice, reason, now)
+        explain_actions.explain_or_propose(by, place, line, ground=choice, reason=reason, now=now)
     elif choice == EARLIER_ATTEMPT:
         match, outgoing_line = require_found(returned_payment_queries.went_out_with(line), refusals.NOT_EQUAL)
-        _record_return(by, [match], outgoing_line, line, reason, now)
+        _record_return(by, [match], outgoing=outgoing_line, incoming=line, reason=reason, now=now)
     elif choice.startswith(RETURN_OF):
         candidates = double_payment_queries.may_have_come_back(place.path, line)
         outgoing = require_found(candidates.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, outgoing.payments, now)
-        _record_return(by, outgoing.matches, outgoing.line, line, reason, now)
+        _record_return(by, outgoing.matches, outgoing=outgoing.line, incoming=line, reason=reason, now=now)
         with inbox.batch_notifications():
             for refund in returned_payment_queries.refunds_waiting(outgoing.matches):
                 _notify_refund_returned(*refund, now)
     elif choice.startswith(CAME_BACK):
-        _record_refund_return(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
+        _record_refund_return(by, place, line, code=choice.removeprefix(CAME_BACK), reason=reason, now=now)
     else:
         equal = (
             candidate
@@ -240,7 +240,7 @@ def _record_refund_return(
         refund.code: refund for refund in returned_payment_queries.refunds_out(place.path, line.amount)
     }
     refund = require_found(refunds.get(code), refusals.NOT_EQUAL)
-    _record_return(by, [refund.match], refund.line, line, reason, now)
+    _record_return(by, [refund.match], outgoing=refund.line, incoming=line, reason=reason, now=now)
     if refund.ordered is not None:
         order = db.session.get_one(PaymentOrder, refund.ordered.order_id)
         if not returned_payment_queries.was_paid_by_order(order, refund):

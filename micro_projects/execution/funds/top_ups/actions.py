@@ -87,5 +87,5 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     audit_trail.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
     message = build_message(notifications.TOP_UP_DECLINED, document=row.document)
     notifications.notify_rejected(
-        by, row.recorded_by, message, cycle, f"top-ups/{row.number}", now, row.office
+        by, row.recorded_by, message, cycle, page=f"top-ups/{row.number}", now=now, office=row.office
     )

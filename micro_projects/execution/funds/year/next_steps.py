@@ -37,7 +37,15 @@ def list_account_steps(scope: Scope) -> Iterator[NextStep]:
         page = Link("funds.statement", cycle.url_args)
         yield NextStep(
             "funds.correct_account",
-            OpenRecord(kind, cycle.code, title, N_("等待更正"), cycle.place_id, page, cycle.id),
+            OpenRecord(
+                kind,
+                cycle.code,
+                title,
+                stage=N_("等待更正"),
+                place_id=cycle.place_id,
+                page=page,
+                cycle_id=cycle.id,
+            ),
             N_("已公开的决算漏了批次或欠款，请更正"),
             Link("notices.correct_record", {"code": cycle.code, "kind": kind, "number": 1}),
             roles=roles,

@@ -38,7 +38,9 @@ def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
     if len(parts) < 2 or total <= part.limit:
         return None
     codes = ", ".join(related.code for related in parts)
-    return LimitSplit(part.title, f"/proposals/{part.code}", codes, total, part.limit, parts)
+    return LimitSplit(
+        part.title, url=f"/proposals/{part.code}", codes=codes, total=total, limit=part.limit, parts=parts
+    )
 
 
 def _are_related(part: Part, other: Part) -> bool:

@@ -251,4 +251,11 @@ def flag_late_posting(
     if posted_for >= HUNG:
         return None
     hours = max(int(posted_for / timedelta(hours=1)), 0)
-    return LatePosting(notice, f"/notices/{notice}", owner, on_board_at, released_at, hours)
+    return LatePosting(
+        notice,
+        url=f"/notices/{notice}",
+        owner=owner,
+        on_board_at=on_board_at,
+        released_at=released_at,
+        hours=hours,
+    )

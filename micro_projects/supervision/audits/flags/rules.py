@@ -103,7 +103,13 @@ def find_dominant_contractors(projects: Iterable[Project]) -> list[DominantContr
             url = f"/projects/{codes[0]}"
             flagged.append(
                 DominantContractor(
-                    contracts[0].firm or "", place, len(contracts), total, part, "、".join(codes), url
+                    firm=contracts[0].firm or "",
+                    place=place,
+                    contracts=len(contracts),
+                    total=total,
+                    percent=part,
+                    codes="、".join(codes),
+                    url=url,
                 )
             )
     return sorted(flagged, key=lambda row: (-row.contracts, -row.total.fen, row.firm))
@@ -164,7 +170,14 @@ def _flag_split_run(run: Sequence[Project]) -> Split | None:
         return None
     codes = "、".join(project.code for project in run)
     return Split(
-        first.firm or "", first.place, codes, total, limit, first.signed_on, last.signed_on, first.url
+        firm=first.firm or "",
+        place=first.place,
+        codes=codes,
+        total=total,
+        limit=limit,
+        first_on=first.signed_on,
+        last_on=last.signed_on,
+        url=first.url,
     )
 
 
@@ -199,8 +212,8 @@ def find_suspicious_variations(projects: Iterable[Project]) -> list[SuspiciousVa
             project.url,
             project.contract,
             project.varied,
-            percent(project.varied, project.contract),
-            project.variations,
+            percent=percent(project.varied, project.contract),
+            variations=project.variations,
         )
         for _share, project in flagged
         if project.contract
@@ -236,9 +249,9 @@ def find_expensive_projects(projects: Sequence[Project]) -> list[ExpensiveProjec
                 project.title,
                 project.url,
                 project.contract,
-                usual,
-                percent(project.contract, usual),
-                len(prices),
+                median=usual,
+                percent=percent(project.contract, usual),
+                similar=len(prices),
             )
             compared[threshold].append((project.contract.fen / usual.fen, row))
     flagged = []
@@ -330,7 +343,12 @@ def find_high_paper_shares(rounds: Mapping[str, Mapping[str, int]]) -> list[High
             others = share(other_paper, other_votes)
             flagged.append(
                 HighPaperShare(
-                    code, f"/rounds/{code}/result", votes, on_paper, share(on_paper, votes), others
+                    round=code,
+                    url=f"/rounds/{code}/result",
+                    votes=votes,
+                    paper=on_paper,
+                    percent=share(on_paper, votes),
+                    others=others,
                 )
             )
     return flagged

@@ -199,7 +199,7 @@ def _attach_documents(
     about = Subject(finding.about_kind, finding.about_id)
     for number, document in enumerate(documents, len(finding_queries.list_attachments(finding.id)) + 1):
         title = f"{finding.code} 附件{number}"  # zh only
-        file = attach_file(by, document, about, finding.place_id, finding.path, title, now)
+        file = attach_file(by, document, about, finding.place_id, finding.path, alt=title, now=now)
         db.session.add(FindingAttachment(file_id=file.id, finding_id=finding.id, answer=finding.answers))
     return {"documents": [document.sha256.hex() for document in documents]}
 

@@ -46,14 +46,14 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
     for finding, title, contractor_id in rows:
         args = {"code": finding.code}
         record = OpenRecord(
-            "finding",
-            finding.code,
-            title or finding.about_code,
-            FINDING_STATES[finding.state],
-            finding.place_id,
-            Link("oversight.finding", args),
-            finding.cycle_id,
-            (finding.about_code,) if title else (),
+            kind="finding",
+            code=finding.code,
+            title=title or finding.about_code,
+            stage=FINDING_STATES[finding.state],
+            place_id=finding.place_id,
+            page=Link("oversight.finding", args),
+            cycle_id=finding.cycle_id,
+            concerns=(finding.about_code,) if title else (),
         )
         step = NextStep("finding.answer", record, ANSWER, facts=args, due=finding.due_at)
         if finding.state == "raised":
@@ -66,14 +66,14 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
             superiors = scope.find_people(rules.SUPERIORS, finding.place_id, excluding=step.people)
             steps.append(
                 NextStep(
-                    "finding.chase",
-                    record,
-                    CHASE,
-                    None,
-                    args,
-                    frozenset(rules.SUPERIORS),
-                    superiors,
-                    finding.due_at,
+                    name="finding.chase",
+                    record=record,
+                    what=CHASE,
+                    page=None,
+                    facts=args,
+                    roles=frozenset(rules.SUPERIORS),
+                    people=superiors,
+                    due=finding.due_at,
                     optional=True,
                 )
             )

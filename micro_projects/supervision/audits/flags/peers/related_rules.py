@@ -82,7 +82,14 @@ def find_related_projects(records: Records) -> Iterator[Lead]:
                 reported.update(codes)
                 providers = tuple(sorted({work.provider for work in parts if work.provider}))
                 days = f"{min(work.day for work in parts)} – {max(work.day for work in parts)}"
-                yield Lead(codes, format_fen(total), format_fen(limit), None, providers, days)
+                yield Lead(
+                    codes,
+                    figure=format_fen(total),
+                    usual=format_fen(limit),
+                    deviation=None,
+                    parties=providers,
+                    detail=days,
+                )
 
 
 def find_repeated_work(records: Records) -> list[Lead]:
