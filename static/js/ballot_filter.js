@@ -15,7 +15,10 @@ if (filter && group && !("applied" in filter.dataset)) {
     const [grid, kind, most] = [asked("grid"), asked("kind"), Number(asked("cost"))];
     let found = 0;
     for (const item of group.querySelectorAll("li.choice")) {
-      const text = [...item.querySelectorAll(".choice-head, .hint")].map((part) => part.textContent).join(" ").toLowerCase();
+      const text = [...item.querySelectorAll(".choice-head, .hint")]
+        .map((part) => part.textContent)
+        .join(" ")
+        .toLowerCase();
       const fits =
         words.every((word) => text.includes(word)) &&
         text.includes(grid) &&

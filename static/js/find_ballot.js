@@ -26,7 +26,9 @@ const BLANK = /[\p{Cc}\p{Cf}\p{Cs}\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uff
 const PICTURE = /[\p{So}\p{Sk}\ufe0f]/u;
 function line(typed) {
   const joins = (at, all) => all[at] === "\u200d" && PICTURE.test(all[at - 1] ?? "") && PICTURE.test(all[at + 1] ?? "");
-  const seen = [...typed.replace(/\p{White_Space}/gu, " ")].filter((one, at, all) => !BLANK.test(one) || joins(at, all));
+  const seen = [...typed.replace(/\p{White_Space}/gu, " ")].filter(
+    (one, at, all) => !BLANK.test(one) || joins(at, all),
+  );
   const formed = seen.join("").replace(/(^|[ \p{Variation_Selector}])\p{Variation_Selector}+/gu, "$1");
   return formed.replace(/ +/g, " ").trim().normalize("NFC");
 }
@@ -39,7 +41,10 @@ async function hashOf(code, word) {
 
 // record_id,choices,points,receipt: no cell contains a comma or a quote.
 function look(csv, hash) {
-  const [head, ...rows] = csv.trim().split("\n").map((row) => row.split(","));
+  const [head, ...rows] = csv
+    .trim()
+    .split("\n")
+    .map((row) => row.split(","));
   if (!head.includes("receipt")) throw new Error("not the records");
   const row = rows.find((cells) => cells[head.indexOf("receipt")] === hash);
   return row && Object.fromEntries(head.map((name, at) => [name, row[at]]));

@@ -52,17 +52,30 @@ next.addEventListener("click", advance);
 back.addEventListener("click", () => go(current - 1));
 window.addEventListener("popstate", (event) => event.state && show(event.state.step));
 form.addEventListener("keydown", (event) => {
-  if (event.key !== "Enter" || event.isComposing || next.hidden || !event.target.matches("input:not([type=file])")) return;
+  if (event.key !== "Enter" || event.isComposing || next.hidden || !event.target.matches("input:not([type=file])"))
+    return;
   event.preventDefault(); // it would submit the unfinished form
   advance();
 });
 for (const link of document.querySelectorAll(".errors a[href^='#']")) {
-  link.addEventListener("click", () => show(Math.max(0, steps.findIndex((step) => step.querySelector(link.hash)))));
+  link.addEventListener("click", () =>
+    show(
+      Math.max(
+        0,
+        steps.findIndex((step) => step.querySelector(link.hash)),
+      ),
+    ),
+  );
 }
 
 buttons.append(next, back);
 form.prepend(count);
 form.append(buttons);
 document.body.classList.add("stepping");
-show(Math.max(0, steps.findIndex((step) => step.querySelector(".wrong"))));
+show(
+  Math.max(
+    0,
+    steps.findIndex((step) => step.querySelector(".wrong")),
+  ),
+);
 history.replaceState({ step: current }, "");

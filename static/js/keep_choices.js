@@ -12,7 +12,8 @@ function save() {
   const chosen = inputs()
     .map((input) => [project(input), input[property(input)]])
     .filter(([, value]) => value);
-  if (chosen.length) sessionStorage.setItem(STORE, JSON.stringify({ key: group.dataset.ballotKey, at: Date.now(), chosen }));
+  if (chosen.length)
+    sessionStorage.setItem(STORE, JSON.stringify({ key: group.dataset.ballotKey, at: Date.now(), chosen }));
   else sessionStorage.removeItem(STORE);
 }
 

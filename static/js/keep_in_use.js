@@ -44,10 +44,14 @@ const callbacks = {
     }
   },
   beforeNodeMorphed: (old) =>
-    !(old.nodeType === Node.ELEMENT_NODE && (old.matches(SAID_BY_SCRIPT) || (old.tagName === "SELECT" && old === document.activeElement))),
+    !(
+      old.nodeType === Node.ELEMENT_NODE &&
+      (old.matches(SAID_BY_SCRIPT) || (old.tagName === "SELECT" && old === document.activeElement))
+    ),
   beforeNodeRemoved: (old) => !holdsText(old),
   beforeAttributeUpdated(attribute, element) {
-    if (attribute === "open" || attribute === "data-new" || attribute === "data-sent" || attribute === "aria-disabled") return false;
+    if (attribute === "open" || attribute === "data-new" || attribute === "data-sent" || attribute === "aria-disabled")
+      return false;
     if (!element.matches(TYPED)) return true;
     if (attribute === "checked") return !changed(element);
     return !(attribute === "value" && inUse(element));

@@ -20,10 +20,14 @@ function look() {
 }
 
 for (const sign of ["pointerdown", "keydown", "input", "scroll", "touchmove"]) {
-  window.addEventListener(sign, () => {
-    touched = Date.now();
-    warning.hidden = true;
-  }, { passive: true });
+  window.addEventListener(
+    sign,
+    () => {
+      touched = Date.now();
+      warning.hidden = true;
+    },
+    { passive: true },
+  );
 }
 window.addEventListener("pageshow", (event) => {
   if (event.persisted) location.replace(start);

@@ -3,7 +3,11 @@ const MAX_ERROR_METRES = 100; // a grid is a few hundred metres across
 const place = document.querySelector("[data-locate]");
 const { here, found, rough, failed } = place.dataset;
 const [lon, lat] = ["lon", "lat"].map((name) => place.querySelector(`[name=${name}]`));
-const button = Object.assign(document.createElement("button"), { type: "button", className: "button quiet", textContent: here });
+const button = Object.assign(document.createElement("button"), {
+  type: "button",
+  className: "button quiet",
+  textContent: here,
+});
 const said = document.createElement("p");
 said.setAttribute("role", "status");
 

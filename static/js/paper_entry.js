@@ -1,8 +1,16 @@
 // Paper ballot entry: validates the serial number while typing, advances on Enter and submits without reloading.
 // Without it the form is submitted normally. The server validates again.
 const DAMM = [
-  "0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
-  "3674209581", "5869720134", "8945362017", "9438617205", "2581436790",
+  "0317598642",
+  "7092154863",
+  "4206871359",
+  "1750983426",
+  "6123045978",
+  "3674209581",
+  "5869720134",
+  "8945362017",
+  "9438617205",
+  "2581436790",
 ];
 const digitsOf = (typed) => typed.normalize("NFKC").replace(/[\s\-‐–—]/g, "");
 const whole = (digits) => [...digits].reduce((at, digit) => DAMM[at][digit], 0) == 0;

@@ -4,10 +4,15 @@ const voice = window.speechSynthesis;
 
 function textOf(main) {
   const parts = main.querySelectorAll("h1, h2, h3, p, li, dt, dd, th, td, legend, label");
-  const leaf = (part) => !part.querySelector("p, li, dd, td") && !part.closest("[hidden], [aria-hidden=true], button, .choice-more:not([open])");
+  const leaf = (part) =>
+    !part.querySelector("p, li, dd, td") &&
+    !part.closest("[hidden], [aria-hidden=true], button, .choice-more:not([open])");
   const leaves = [...parts].filter(leaf);
   const outermost = (part) => !leaves.some((other) => other !== part && other.contains(part));
-  return leaves.filter(outermost).map((part) => part.innerText.trim()).filter(Boolean);
+  return leaves
+    .filter(outermost)
+    .map((part) => part.innerText.trim())
+    .filter(Boolean);
 }
 
 if (button && voice) {

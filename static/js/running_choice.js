@@ -27,7 +27,8 @@ function say(group, count, { over = false, words = null, facts = {} } = {}) {
 
 function ticks(group) {
   const chosen = [...group.querySelectorAll("input[type=checkbox]:checked")];
-  for (const item of group.querySelectorAll("li.choice")) item.classList.toggle("is-chosen", item.querySelector("input").checked);
+  for (const item of group.querySelectorAll("li.choice"))
+    item.classList.toggle("is-chosen", item.querySelector("input").checked);
   const cost = chosen.reduce((sum, input) => sum + Number(input.dataset.cost ?? 0), 0);
   const budget = Number(group.dataset.budget ?? 0);
   const panel = group.querySelector("[data-chosen]");
@@ -36,13 +37,20 @@ function ticks(group) {
   say(group, chosen.length, { over, words: over ? words.overBudget : null });
   const price = panel.querySelector("[data-cost-say]");
   if (!price) return;
-  price.textContent = fill(price.dataset.cost, { cost: money(cost), budget: money(budget), left: money(budget - cost) });
+  price.textContent = fill(price.dataset.cost, {
+    cost: money(cost),
+    budget: money(budget),
+    left: money(budget - cost),
+  });
   const share = budget ? Math.min(100, (100 * cost) / budget) : 0;
   panel.querySelector("[data-cost-bar]").setAttribute("width", `${share.toFixed(2)}%`);
 }
 
 function points(group) {
-  say(group, numbers(group).reduce((sum, input) => sum + number(input), 0));
+  say(
+    group,
+    numbers(group).reduce((sum, input) => sum + number(input), 0),
+  );
   for (const input of numbers(group)) {
     input.closest("li").classList.toggle("is-chosen", number(input) > 0);
     input.parentElement.querySelector("[data-step='-1']").disabled = number(input) < 1;

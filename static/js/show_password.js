@@ -4,6 +4,10 @@ for (const box of document.querySelectorAll("[data-show-password]")) {
   const tick = box.querySelector("input");
   if (!field || !tick) continue;
   box.hidden = false;
-  tick.addEventListener("change", () => { field.type = tick.checked ? "text" : "password"; });
-  field.form.addEventListener("submit", () => { field.type = "password"; }); // so that browsers offer to save it
+  tick.addEventListener("change", () => {
+    field.type = tick.checked ? "text" : "password";
+  });
+  field.form.addEventListener("submit", () => {
+    field.type = "password";
+  }); // so that browsers offer to save it
 }

@@ -5,7 +5,9 @@ const LONGEST = 400;
 const form = document.querySelector("[data-similar]")?.closest("form");
 
 function typed(name) {
-  return String(new FormData(form).get(name) ?? "").trim().slice(0, LONGEST);
+  return String(new FormData(form).get(name) ?? "")
+    .trim()
+    .slice(0, LONGEST);
 }
 
 function watch(box, address, names, question) {

@@ -47,8 +47,11 @@ function showVerdict(element, state, key, details) {
 function describeReport(file, bundle, { problems, keys, redacted, confirmedLog }) {
   const counts = { name: file.name, files: bundle.files.size, entries: bundle.entries.length, redacted };
   const details = [buildParagraph("bundle_unauthenticated"), buildParagraph("bundle_counts", counts)];
-  const items = problems.slice(0, MAX_LISTED).map(({ where, word, values }) =>
-    make("li", {}, make("span", { class: "hash" }, where), " ", view.say(`is_${word}`, values)));
+  const items = problems
+    .slice(0, MAX_LISTED)
+    .map(({ where, word, values }) =>
+      make("li", {}, make("span", { class: "hash" }, where), " ", view.say(`is_${word}`, values)),
+    );
   if (items.length) details.push(make("ul", {}, ...items));
   if (problems.length > MAX_LISTED) details.push(buildParagraph("bundle_more", { n: problems.length - MAX_LISTED }));
   for (const [log, fingerprint] of keys) {

@@ -92,7 +92,8 @@ export class BundleSource extends Saved {
   readable(form) {
     const parts = { ...form.parts };
     for (const [name, part] of Object.entries(parts)) {
-      if (part?.file?.endsWith(".json")) parts[name] = { text: decode(this.files.get(`logs/${this.log}/${part.file}`)) };
+      if (part?.file?.endsWith(".json"))
+        parts[name] = { text: decode(this.files.get(`logs/${this.log}/${part.file}`)) };
     }
     const lines = this.bundle.pageLines.get(`logs/${this.log}/disclosures/${this.index}.json`) ?? "";
     return [

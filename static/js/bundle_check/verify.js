@@ -16,7 +16,10 @@ export async function verifyBundle(bundle, notice, onEntry) {
   const keys = new Map();
   let redacted = 0;
   for (const { path, log, index } of bundle.entries) {
-    const { results } = await check({ log, index, paper: null, source: new BundleSource(bundle, log, index) }, () => {});
+    const { results } = await check(
+      { log, index, paper: null, source: new BundleSource(bundle, log, index) },
+      () => {},
+    );
     const problem = findProblem(results);
     if (problem) problems.push({ ...problem, where: problem.name ? `${path} (${problem.name})` : path });
     if (results.parts.word === "partsWithheld") redacted += 1;

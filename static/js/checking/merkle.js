@@ -14,7 +14,9 @@ const odd = (number) => number % 2 === 1;
 /** Whether `proof` leads from `leaf` at `index` to the root of a tree of `size` (RFC 9162 §2.1.3.2). */
 export async function isIncluded(leaf, index, size, proof, root) {
   if (index >= size) return false;
-  let node = index, last = size - 1, made = leaf;
+  let node = index,
+    last = size - 1,
+    made = leaf;
   for (const sibling of proof) {
     if (last === 0) return false;
     if (odd(node) || node === last) {
@@ -32,12 +34,16 @@ export async function isIncluded(leaf, index, size, proof, root) {
 export async function isExtension(oldSize, oldRoot, size, root, proof) {
   if (oldSize < 1 || oldSize > size) return false;
   if (oldSize === size) return proof.length === 0 && same(oldRoot, root);
-  const path = Number.isInteger(Math.log2(oldSize)) && 2 ** Math.round(Math.log2(oldSize)) === oldSize
-    ? [oldRoot, ...proof] : proof;
+  const path =
+    Number.isInteger(Math.log2(oldSize)) && 2 ** Math.round(Math.log2(oldSize)) === oldSize
+      ? [oldRoot, ...proof]
+      : proof;
   if (path.length === 0) return false;
-  let node = oldSize - 1, last = size - 1;
+  let node = oldSize - 1,
+    last = size - 1;
   while (odd(node)) [node, last] = [half(node), half(last)];
-  let was = path[0], now = path[0];
+  let was = path[0],
+    now = path[0];
   for (const sibling of path.slice(1)) {
     if (last === 0) return false;
     if (odd(node) || node === last) {
@@ -55,7 +61,7 @@ export async function isExtension(oldSize, oldRoot, size, root, proof) {
 /** The root of the first `size` leaves. `tile(level, number)` gives a tile's bytes (C2SP tlog-tiles, height 8). */
 export async function rootFromTiles(size, tile) {
   const peaks = [];
-  for (let start = 0; start < size; ) {
+  for (let start = 0; start < size;) {
     let level = 0;
     while (2 ** (level + 1) <= size - start) level += 1;
     peaks.push(await completeNode(level, start / 2 ** level, tile));

@@ -3,7 +3,8 @@
 import * as ed25519 from "../../vendor/noble-ed25519-3.2.0.js";
 import { Fault, hex, joined, sha256, unbase64, utf8 } from "./bytes.js";
 
-const LOG = 1, WITNESS = 4; // kinds of signature; others (an SM2 line) are left to their own readers
+const LOG = 1,
+  WITNESS = 4; // kinds of signature; others (an SM2 line) are left to their own readers
 const unreadable = () => new Fault("bad", "unreadable");
 
 /** The keys of lines `<name>+<hash>+<base64 of kind ‖ key>`, each with its fingerprint. */
@@ -34,13 +35,16 @@ export function checkpointOf(note) {
   const text = note.slice(0, end + 1);
   const [origin, size, root] = text.split("\n");
   if (!origin || !/^(0|[1-9]\d{0,15})$/.test(size ?? "") || !Number.isSafeInteger(Number(size))) throw unreadable();
-  const signatures = note.slice(end + 2, -1).split("\n").map((line) => {
-    const [, name, coded] = /^— ([^\s+]+) ([A-Za-z0-9+/]+=*)$/.exec(line) ?? [];
-    if (!name) throw unreadable();
-    const bytes = unbase64(coded);
-    if (bytes.length < 5) throw unreadable();
-    return { name, id: hex(bytes.slice(0, 4)), signature: bytes.slice(4) };
-  });
+  const signatures = note
+    .slice(end + 2, -1)
+    .split("\n")
+    .map((line) => {
+      const [, name, coded] = /^— ([^\s+]+) ([A-Za-z0-9+/]+=*)$/.exec(line) ?? [];
+      if (!name) throw unreadable();
+      const bytes = unbase64(coded);
+      if (bytes.length < 5) throw unreadable();
+      return { name, id: hex(bytes.slice(0, 4)), signature: bytes.slice(4) };
+    });
   const hash = unbase64(root ?? "");
   if (hash.length !== 32) throw unreadable();
   return { text, origin, size: Number(size), root: hash, signatures };

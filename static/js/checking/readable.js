@@ -13,12 +13,16 @@ export function pageAgrees(html, { log, index, parts }) {
   };
   const page = new DOMParser().parseFromString(html, "text/html");
   const lines = [...page.querySelectorAll(LINE)].filter(only).map((line) => line.textContent);
-  const told = Object.values(parts).map((part) => part?.text ?? "").join("\n");
+  const told = Object.values(parts)
+    .map((part) => part?.text ?? "")
+    .join("\n");
   const has = ([amount, yuan, fen]) =>
     told.includes(amount) || new RegExp(`\\b${Number(yuan.replaceAll(",", "") + fen)}\\b`).test(told);
   const flat = (text) => text.replace(/\s+/g, "");
   const sentence = flat(parts.text?.text ?? "");
-  return lines.some((line) => flat(line).includes(sentence)) && lines.every((line) => [...line.matchAll(AMOUNT)].every(has));
+  return (
+    lines.some((line) => flat(line).includes(sentence)) && lines.every((line) => [...line.matchAll(AMOUNT)].every(has))
+  );
 }
 
 /** Each posting that the table takes from the entry is one of the entry's own. */
@@ -26,7 +30,11 @@ export function ledgerAgrees(csv, { log, index, parts }) {
   if (!parts.facts) return true; // withheld: nothing to compare with
   const posted = objectOf(parts.facts.text).postings ?? [];
   const own = posted.map((one) => [one.number, one.from, one.to, (one.fen / 100).toFixed(2)].join());
-  const [head, ...rows] = csv.replace(/^\ufeff/, "").trim().split(/\r?\n/).map((line) => line.split(","));
+  const [head, ...rows] = csv
+    .replace(/^\ufeff/, "")
+    .trim()
+    .split(/\r?\n/)
+    .map((line) => line.split(","));
   const cells = (row, ...names) => names.map((name) => row[head.indexOf(name)]).join();
   return rows
     .filter((row) => cells(row, "disclosure") === `${log}-${index}`)

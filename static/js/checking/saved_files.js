@@ -44,7 +44,12 @@ export function unpacked(bytes) {
   if (end < 0) return files;
   let at = view.getUint32(end + 16, true);
   while (at + 46 <= end && view.getUint32(at, true) === 0x02014b50) {
-    const [size, length, extra, comment] = [view.getUint32(at + 24, true), view.getUint16(at + 28, true), view.getUint16(at + 30, true), view.getUint16(at + 32, true)];
+    const [size, length, extra, comment] = [
+      view.getUint32(at + 24, true),
+      view.getUint16(at + 28, true),
+      view.getUint16(at + 30, true),
+      view.getUint16(at + 32, true),
+    ];
     const start = view.getUint32(at + 42, true);
     const body = start + 30 + view.getUint16(start + 26, true) + view.getUint16(start + 28, true);
     const path = new TextDecoder().decode(bytes.slice(at + 46, at + 46 + length));

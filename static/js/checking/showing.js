@@ -17,8 +17,11 @@ export class Showing {
   /** Everything waits; nothing is green. */
   begin(base) {
     this.base = base;
-    this.answer = make("div", { class: "verdict verdict-waiting", role: "status" },
-      make("p", { class: "verdict-word" }, this.say("checking")));
+    this.answer = make(
+      "div",
+      { class: "verdict verdict-waiting", role: "status" },
+      make("p", { class: "verdict-word" }, this.say("checking")),
+    );
     this.original = make("section", { hidden: "" });
     this.list = make("ol", { class: "check-steps" });
     for (const step of STEPS) {
@@ -26,8 +29,17 @@ export class Showing {
       this.line(step, { state: "waiting", word: "", values: {}, shown: [] });
       this.list.append(this.lines[step]);
     }
-    this.place.replaceChildren(this.answer, this.original, make("section", {},
-      make("h2", {}, this.say("stepsTitle")), make("p", { class: "soft" }, this.say("stepsHint")), this.list));
+    this.place.replaceChildren(
+      this.answer,
+      this.original,
+      make(
+        "section",
+        {},
+        make("h2", {}, this.say("stepsTitle")),
+        make("p", { class: "soft" }, this.say("stepsHint")),
+        this.list,
+      ),
+    );
     this.place.removeAttribute("data-done");
   }
 
@@ -38,16 +50,25 @@ export class Showing {
     line.className = `check-step check-${state}`;
     Object.assign(line.dataset, { step, state });
     if (!word) return line.replaceChildren(head);
-    line.replaceChildren(make("details", { class: "check-details" },
-      make("summary", {}, head, make("span", { class: "check-outcome" }, this.say(`is_${word}`, values))),
-      make("p", {}, make("b", {}, this.say("provesLabel")), this.say(`proves_${step}`)),
-      this.values(shown), ...parts.map((part) => this.part(part))));
+    line.replaceChildren(
+      make(
+        "details",
+        { class: "check-details" },
+        make("summary", {}, head, make("span", { class: "check-outcome" }, this.say(`is_${word}`, values))),
+        make("p", {}, make("b", {}, this.say("provesLabel")), this.say(`proves_${step}`)),
+        this.values(shown),
+        ...parts.map((part) => this.part(part)),
+      ),
+    );
   }
 
   part({ name, state, word, values, shown }) {
-    const line = make("div", { class: `check-part check-${state}` },
+    const line = make(
+      "div",
+      { class: `check-part check-${state}` },
       make("p", { class: "check-head" }, this.badge(state), make("code", {}, name)),
-      make("p", {}, this.say(`is_${word}`, values)));
+      make("p", {}, this.say(`is_${word}`, values)),
+    );
     if (word.startsWith("partWithheld")) line.append(make("p", {}, this.redaction(values)));
     line.append(this.values(shown));
     return line;
@@ -100,7 +121,11 @@ export class Showing {
   succeeded(log, next) {
     const said = this.say("succeeded", { log, next });
     const way = this.base || location.pathname.startsWith("/v/");
-    return make("p", { class: "soft check-succeeded" }, way ? make("a", { href: `${this.base}/log/${next}` }, said) : said);
+    return make(
+      "p",
+      { class: "soft check-succeeded" },
+      way ? make("a", { href: `${this.base}/log/${next}` }, said) : said,
+    );
   }
 
   fault(step, { word, values }) {
@@ -112,8 +137,11 @@ export class Showing {
 
   text(text) {
     this.original.hidden = false;
-    this.original.replaceChildren(make("h2", {}, this.say("original")),
-      make("blockquote", { class: "check-text", lang: "zh-CN" }, text), make("p", {}, this.say("compare")));
+    this.original.replaceChildren(
+      make("h2", {}, this.say("original")),
+      make("blockquote", { class: "check-text", lang: "zh-CN" }, text),
+      make("p", {}, this.say("compare")),
+    );
   }
 }
 

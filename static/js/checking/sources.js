@@ -39,7 +39,9 @@ export class Server {
     return [];
   }
   async part(part) {
-    return new Uint8Array(await (await this.get(`/disclosures/${this.log}/${this.index}/${partPath(part)}`)).arrayBuffer());
+    return new Uint8Array(
+      await (await this.get(`/disclosures/${this.log}/${this.index}/${partPath(part)}`)).arrayBuffer(),
+    );
   }
   checkpoint() {
     return this.text(`/log/${this.log}/checkpoint`);
@@ -127,9 +129,13 @@ export class Saved {
   /** The redaction in force among the files that names a part as withheld, {log, index}; null when there is none. */
   redactionOf(index, name) {
     const overturned = this.told("redaction.appeal_decided").filter(({ facts }) => facts.upheld);
-    const found = this.told("redaction").find(({ log, facts }) =>
-      facts.index === index && (facts.log ?? log) === this.log && facts.parts?.includes(name)
-      && !overturned.some((appeal) => appeal.facts.redaction === facts.redaction));
+    const found = this.told("redaction").find(
+      ({ log, facts }) =>
+        facts.index === index &&
+        (facts.log ?? log) === this.log &&
+        facts.parts?.includes(name) &&
+        !overturned.some((appeal) => appeal.facts.redaction === facts.redaction),
+    );
     return found ? { log: found.log, index: found.index } : null;
   }
   /** The disclosures of a kind among the files whose facts are there: {log, index, facts}. */
@@ -142,9 +148,14 @@ export class Saved {
   }
   /** The files for people in a bundle: [name, whether what it says of the entry is what the entry says]. */
   readable(form) {
-    const own = this.folders.filter((folder) => this.files.has(`${folder}logs/${this.log}/disclosures/${this.index}.json`));
+    const own = this.folders.filter((folder) =>
+      this.files.has(`${folder}logs/${this.log}/disclosures/${this.index}.json`),
+    );
     return own.flatMap((folder) => {
-      const texts = [["index.html", pageAgrees], ["data/ledger.csv", ledgerAgrees]];
+      const texts = [
+        ["index.html", pageAgrees],
+        ["data/ledger.csv", ledgerAgrees],
+      ];
       const given = texts.filter(([name]) => this.files.has(folder + name));
       const read = (path) => new TextDecoder().decode(this.files.get(folder + path));
       const attached = Object.entries(form.parts).filter(([, part]) => /\.json$/.test(part?.file ?? ""));
@@ -155,16 +166,22 @@ export class Saved {
   }
   /** The log among the files that goes on from this one; what came later than they is not in them. */
   async successor() {
-    return this.told("log.begun", /disclosures\/0\.json$/).find(({ facts }) => facts.predecessor === this.log)?.log ?? null;
+    return (
+      this.told("log.begun", /disclosures\/0\.json$/).find(({ facts }) => facts.predecessor === this.log)?.log ?? null
+    );
   }
   /** None are known but those the person names. */
   witnesses() {
     return "";
   }
   async tile(level, number) {
-    const groups = String(number).padStart(Math.ceil(String(number).length / 3) * 3, "0").match(/.{3}/g);
+    const groups = String(number)
+      .padStart(Math.ceil(String(number).length / 3) * 3, "0")
+      .match(/.{3}/g);
     const path = `tile/${level}/${groups.map((group, at) => (at < groups.length - 1 ? `x${group}` : group)).join("/")}`;
-    const found = [...this.files.keys()].find((one) => this.ends(one, path) || this.ends(one.replace(/\.p\/\d+$/, ""), path));
+    const found = [...this.files.keys()].find(
+      (one) => this.ends(one, path) || this.ends(one.replace(/\.p\/\d+$/, ""), path),
+    );
     if (!found) throw new Fault("open", "notGiven");
     return this.files.get(found);
   }

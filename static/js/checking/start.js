@@ -45,9 +45,12 @@ function onItsOwn(form) {
   const take = async (list) => {
     for (const [path, bytes] of await filesOf(list)) chosen.set(path, bytes);
     const entries = entriesOf(chosen);
-    const options = entries.map((one) => Object.assign(document.createElement("option"), {
-      value: `/v/${one.log}/${one.index}`, textContent: `${one.log} ${one.index} ${one.text}`,
-    }));
+    const options = entries.map((one) =>
+      Object.assign(document.createElement("option"), {
+        value: `/v/${one.log}/${one.index}`,
+        textContent: `${one.log} ${one.index} ${one.text}`,
+      }),
+    );
     field("entry").replaceChildren(...options);
     field("entry").closest("p").hidden = options.length === 0;
     document.querySelector("[data-count]").textContent = String(chosen.size);
@@ -63,10 +66,13 @@ function onItsOwn(form) {
 
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    const address = addressOf(field("address").value) ?? (field("address").value.trim() ? null : addressOf(field("entry").value));
+    const address =
+      addressOf(field("address").value) ?? (field("address").value.trim() ? null : addressOf(field("entry").value));
     document.querySelector("[data-no-address]").hidden = address !== null;
     if (!address) return;
-    const source = chosen.size ? new Saved(chosen, address.log, address.index) : new Server(address.base, address.log, address.index);
+    const source = chosen.size
+      ? new Saved(chosen, address.log, address.index)
+      : new Server(address.base, address.log, address.index);
     again = () => run(language(), { ...address, source, witnesses: field("witnesses").value });
     again();
     place.scrollIntoView();

@@ -5,7 +5,18 @@ import { isIncluded, leafHash } from "./merkle.js";
 import { checkpointOf, cosignatures, keysOf, keyWith, signers } from "./note.js";
 import { hashesOf, partHash } from "./sources.js";
 
-export const STEPS = ["paper_content", "parts", "content", "entry", "leaf", "included", "signed", "paper_key", "paper_log", "witnessed"];
+export const STEPS = [
+  "paper_content",
+  "parts",
+  "content",
+  "entry",
+  "leaf",
+  "included",
+  "signed",
+  "paper_key",
+  "paper_log",
+  "witnessed",
+];
 
 /** Go through all steps in turn; `tell(step, result)` hears each. Gives the results by step, and the text if it holds. */
 export async function check({ log, index, paper, source, witnesses = "" }, tell) {
@@ -87,7 +98,10 @@ const WORK = {
     const paper = seen.onPaper();
     const form = await seen.form();
     const { content } = objectOf(form.entry);
-    const shown = [["onPaper", paper.content], ["inLog", String(content)]];
+    const shown = [
+      ["onPaper", paper.content],
+      ["inLog", String(content)],
+    ];
     return content === paper.content ? good("sameContent", {}, shown) : bad("otherContent", {}, shown);
   },
 
@@ -119,7 +133,11 @@ const WORK = {
     const form = await seen.form();
     const { content } = objectOf(form.entry);
     const made = `sha256:${hex(await sha256(utf8(form.manifest)))}`;
-    const shown = [["computed", made], ["inEntry", String(content)], ["manifest", form.manifest]];
+    const shown = [
+      ["computed", made],
+      ["inEntry", String(content)],
+      ["manifest", form.manifest],
+    ];
     return content === made ? good("contentHolds", {}, shown) : bad("contentChanged", {}, shown);
   },
 
@@ -134,7 +152,10 @@ const WORK = {
   async leaf(seen) {
     const made = await leafHash(utf8((await seen.form()).entry));
     const { leaf } = await seen.inclusion();
-    const shown = [["computed", hex(made)], ["inProof", String(leaf)]];
+    const shown = [
+      ["computed", hex(made)],
+      ["inProof", String(leaf)],
+    ];
     return leaf === hex(made) ? good("leafHolds", {}, shown) : bad("leafChanged", {}, shown);
   },
 
@@ -144,8 +165,12 @@ const WORK = {
     const { size, root } = await seen.checkpoint();
     const said = await seen.inclusion();
     const proof = hashesOf(said.proof);
-    const shown = [["root", hex(root)], ["proof", proof.map(hex).join("\n")]];
-    const holds = said.index === seen.index && said.size === size && (await isIncluded(made, seen.index, size, proof, root));
+    const shown = [
+      ["root", hex(root)],
+      ["proof", proof.map(hex).join("\n")],
+    ];
+    const holds =
+      said.index === seen.index && said.size === size && (await isIncluded(made, seen.index, size, proof, root));
     return holds ? good("isIncluded", { n: size }, shown) : bad("notIncluded", { n: size }, shown);
   },
 
@@ -156,7 +181,11 @@ const WORK = {
     if (!checkpoint.origin.endsWith(`/log/${seen.log}`)) return bad("otherLog", { origin: checkpoint.origin }, shown);
     const found = await seen.signing();
     for (const { key, by, signature } of found) {
-      shown.push(["key", `${key.name}+${key.id}  ${hex(key.key)}`], ["signature", hex(signature)], ["checkedBy", [`by_${by}`]]);
+      shown.push(
+        ["key", `${key.name}+${key.id}  ${hex(key.key)}`],
+        ["signature", hex(signature)],
+        ["checkedBy", [`by_${by}`]],
+      );
     }
     return found.length ? good("isSigned", {}, shown) : bad("notSigned", {}, shown);
   },
@@ -179,14 +208,19 @@ const WORK = {
     const paper = seen.onPaper();
     const checkpoint = await seen.checkpoint();
     const values = { then: paper.size, now: checkpoint.size };
-    const shown = [["paperSize", String(paper.size)], ["paperRoot", hex(paper.root)],
-      ["size", String(checkpoint.size)], ["root", hex(checkpoint.root)]];
+    const shown = [
+      ["paperSize", String(paper.size)],
+      ["paperRoot", hex(paper.root)],
+      ["size", String(checkpoint.size)],
+      ["root", hex(checkpoint.root)],
+    ];
     const neverSigned = async () => checkpoint.size <= seen.index && seen.source.successor().catch(() => null);
     if (paper.size <= seen.index && !(await neverSigned())) return bad("paperTooEarly", values, shown);
     if (checkpoint.size < paper.size) return bad("logShorter", values, shown);
-    const holds = checkpoint.size === paper.size
-      ? same(checkpoint.root, paper.root)
-      : await seen.source.began(paper.size, paper.root, checkpoint);
+    const holds =
+      checkpoint.size === paper.size
+        ? same(checkpoint.root, paper.root)
+        : await seen.source.began(paper.size, paper.root, checkpoint);
     return holds ? good("logOnlyGrew", values, shown) : bad("logForked", values, shown);
   },
 
@@ -234,8 +268,14 @@ async function partOf(seen, form, line) {
   if (part === null) return withheldPart(seen, line);
   const bytes = typeof part.text === "string" ? utf8(part.text) : await seen.source.part(part);
   const made = hex(await partHash(unhex(part.salt, 32), bytes));
-  const shown = [["computed", made], ["inManifest", String(line.hash)], ["salt", part.salt]];
-  return made === line.hash && bytes.length === line.size ? good("partHolds", {}, shown) : bad("partChanged", {}, shown);
+  const shown = [
+    ["computed", made],
+    ["inManifest", String(line.hash)],
+    ["salt", part.salt],
+  ];
+  return made === line.hash && bytes.length === line.size
+    ? good("partHolds", {}, shown)
+    : bad("partChanged", {}, shown);
 }
 
 /** A withheld part stays in the manifest; a redaction entry of the signed log must name it and say why. */
@@ -292,15 +332,22 @@ async function keysAfter({ fingerprint, size }, handovers) {
   for (const { checkpoint, keys: lines, disclosure, proof } of handovers) {
     keys.push(...(await keysOf(lines.join("\n"))).filter((key) => key.fingerprint === fingerprint));
     const head = checkpointOf(checkpoint);
-    const { entry, manifest, index, parts: { facts } } = disclosure;
+    const {
+      entry,
+      manifest,
+      index,
+      parts: { facts },
+    } = disclosure;
     const { kind, content } = objectOf(entry);
     const line = objectOf(manifest).parts.find((one) => one.name === "facts");
-    const holds = kind === "log.key_added" && index >= size
-      && content === `sha256:${hex(await sha256(utf8(manifest)))}`
-      && line.hash === hex(await partHash(unhex(facts.salt, 32), utf8(facts.text)))
-      && await isIncluded(await leafHash(utf8(entry)), index, head.size, hashesOf(proof), head.root)
-      && (await signers(head, keys)).length > 0;
-    if (holds) keys.push(...await keysOf(objectOf(facts.text).key_line));
+    const holds =
+      kind === "log.key_added" &&
+      index >= size &&
+      content === `sha256:${hex(await sha256(utf8(manifest)))}` &&
+      line.hash === hex(await partHash(unhex(facts.salt, 32), utf8(facts.text))) &&
+      (await isIncluded(await leafHash(utf8(entry)), index, head.size, hashesOf(proof), head.root)) &&
+      (await signers(head, keys)).length > 0;
+    if (holds) keys.push(...(await keysOf(objectOf(facts.text).key_line)));
   }
   return keys;
 }

@@ -16,7 +16,10 @@ const saved = form.querySelector("[data-saved]");
 const last = document.querySelector("[data-shown]");
 const words = JSON.parse(document.querySelector("[data-words]").textContent);
 const { owner } = document.body.dataset;
-const typed = () => [...new FormData(form)].filter(([name, value]) => typeof value === "string" && !["csrf_token", "once", "ask-first"].includes(name));
+const typed = () =>
+  [...new FormData(form)].filter(
+    ([name, value]) => typeof value === "string" && !["csrf_token", "once", "ask-first"].includes(name),
+  );
 const value = (name) => new FormData(form).get(name) ?? "";
 let entry;
 let timer;
@@ -44,7 +47,9 @@ async function begun() {
     const again = (await mine(key)) && (await takeBack(owner, key));
     if (again) return again;
   }
-  const key = [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+  const key = [...crypto.getRandomValues(new Uint8Array(16))]
+    .map((byte) => byte.toString(16).padStart(2, "0"))
+    .join("");
   await mine(key);
   const { entry: to, title, visit = "null" } = place.dataset;
   const page = location.pathname;
@@ -176,12 +181,14 @@ async function show(read) {
 
 function answers() {
   const alone = [...form.querySelectorAll("[type=checkbox]:checked")].map((one) => [one.nextElementSibling, "✓"]);
-  const lines = [...form.querySelectorAll(".field")].filter((field) => field.querySelector("legend, .label")).map((field) => {
-    const ticked = field.querySelector("[type=radio]:checked");
-    const own = field.querySelector("textarea, input:not([type=radio], [type=file], [name^=alt])");
-    const said = own?.type === "date" ? own.valueAsDate?.toLocaleDateString(LANGUAGE, DAY) : own?.value;
-    return [field.querySelector("legend, .label"), ticked?.closest("label").textContent ?? said];
-  });
+  const lines = [...form.querySelectorAll(".field")]
+    .filter((field) => field.querySelector("legend, .label"))
+    .map((field) => {
+      const ticked = field.querySelector("[type=radio]:checked");
+      const own = field.querySelector("textarea, input:not([type=radio], [type=file], [name^=alt])");
+      const said = own?.type === "date" ? own.valueAsDate?.toLocaleDateString(LANGUAGE, DAY) : own?.value;
+      return [field.querySelector("legend, .label"), ticked?.closest("label").textContent ?? said];
+    });
   return [...lines, ...alone]
     .filter(([, said]) => said?.trim())
     .map(([label, said]) => {
@@ -210,7 +217,10 @@ function turn(shown) {
 async function finish(button) {
   button.disabled = true;
   Object.assign(entry, { state: "ready", writtenAt: Date.now() });
-  const stored = await put(entry).then(() => true, () => false);
+  const stored = await put(entry).then(
+    () => true,
+    () => false,
+  );
   navigator.serviceWorker?.ready.then((worker) => worker.sync?.register("supervise")).catch(() => {});
   if (stored && (navigator.onLine || (await isKept("/supervise")))) return location.replace("/supervise");
   const after = stored ? null : await send(entry).catch(() => null);

@@ -40,14 +40,19 @@ function acts(entry) {
   if (state === "ready" && signedOut) found.push(link(words.sign_in, "/sign-in?next=/supervise"));
   if (!tried) found.push(open);
   if (state === "refused" && entry.visit) found.push(button(words.as_visit, () => asVisit(entry)));
-  if (state !== "ready") found.push(button(state === "sent" ? words.hide : words.remove, (pressed) => drop(entry, pressed)));
+  if (state !== "ready")
+    found.push(button(state === "sent" ? words.hide : words.remove, (pressed) => drop(entry, pressed)));
   return found;
 }
 
 const link = (text, href) => Object.assign(document.createElement("a"), { textContent: text, href });
 
 function button(text, then) {
-  const made = Object.assign(document.createElement("button"), { type: "button", className: "button plain", textContent: text });
+  const made = Object.assign(document.createElement("button"), {
+    type: "button",
+    className: "button plain",
+    textContent: text,
+  });
   made.addEventListener("click", () => then(made));
   return made;
 }
@@ -67,7 +72,11 @@ async function drop(entry, pressed) {
 async function asVisit(entry) {
   const said = new Map(entry.fields);
   const photos = entry.photos.photo ? { photo1: entry.photos.photo } : {};
-  const fields = [["text", said.get("text") ?? ""], ["alt1", said.get("alt") ?? ""], ["visited_on", dayOf(entry.writtenAt)]];
+  const fields = [
+    ["text", said.get("text") ?? ""],
+    ["alt1", said.get("alt") ?? ""],
+    ["visited_on", dayOf(entry.writtenAt)],
+  ];
   const { to, page, title } = entry.visit;
   const { visit, said: why, read, ...kept } = entry;
   await put({ ...kept, to, page, title, fields, photos, state: "draft" });
