@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.assisted_service import queries, rules
 from micro_projects.assisted_service.blueprint import bp
@@ -43,7 +43,7 @@ class SignatureLine:
 
 @bp.get("/c/<place>/counter/seconds")
 @allow("counter.serve")
-def sheets(place: str) -> Any:
+def sheets(place: str) -> str:
     """List the proposals for which a signature sheet can be entered."""
     community = _get_worker_community(place)
     open_proposals = queries.seeking_seconds(community.id)
@@ -52,7 +52,7 @@ def sheets(place: str) -> Any:
 
 @bp.get("/c/<place>/counter/seconds/<code>")
 @allow("counter.serve")
-def sheet(place: str, code: str) -> Any:
+def sheet(place: str, code: str) -> ResponseReturnValue:
     """Show the form where a worker types in the residents who seconded a proposal on a paper signature sheet."""
     return _render_sheet_page(*_get_community_and_proposal(place, code), "")
 
@@ -78,7 +78,7 @@ def _render_sheet_page(
     names_text: str,
     lines: Sequence[SignatureLine] = (),
     refused: Refused | None = None,
-) -> Any:
+) -> ResponseReturnValue:
     """Render the page for entering a proposal's paper seconds, with the roll matches in `lines`; return (HTML,
     status).
     """
@@ -99,7 +99,7 @@ def _render_sheet_page(
 
 @bp.post("/c/<place>/counter/seconds/<code>")
 @allow("proposal.second")
-def sheet_post(place: str, code: str) -> Any:
+def sheet_post(place: str, code: str) -> ResponseReturnValue:
     """Handle a paper signature sheet seconding a proposal: look up the typed names on the roll or, on confirmation,
     record a second for each ticked resident in one transaction and redirect.
     """

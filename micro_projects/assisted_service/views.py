@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from werkzeug.exceptions import HTTPException
 
 from micro_projects.assisted_service import queries, rules, service_options
@@ -34,7 +35,7 @@ _COUNTER_ROLES = frozenset({"worker", "admin"})
 
 @bp.get("/counter")
 @allow("counter.serve")
-def start() -> Any:
+def start() -> ResponseReturnValue:
     """Redirect to the service counter of the user's community, or offer a choice if they serve several."""
     served = communities(get_actor())
     if len(served) == 1:
@@ -52,7 +53,7 @@ def communities(who: Actor) -> list[Any]:
 
 @bp.get("/c/<place>/counter")
 @allow("counter.serve")
-def counter(place: str) -> Any:
+def counter(place: str) -> ResponseReturnValue:
     """Show a community's service counter page, where staff search for a resident or scan a code."""
     return _render_search_page(place)
 
@@ -68,7 +69,7 @@ def _render_search_page(place: str, search_text: str = "", **context: Any) -> st
 
 @bp.post("/c/<place>/counter")
 @allow("counter.serve")
-def brought(place: str) -> Any:
+def brought(place: str) -> ResponseReturnValue:
     """Redirect input typed or scanned at the service counter to its resident, ballot or page, or show the roll
     search results.
 
@@ -90,12 +91,12 @@ def brought(place: str) -> Any:
     return _render_search_page(place, scanned.value, found=result)
 
 
-def _redirect_to_resident(place: str, code: str) -> Any:
+def _redirect_to_resident(place: str, code: str) -> ResponseReturnValue:
     """Redirect to the counter page of the resident with this roll code."""
     return redirect(url_for("counter.person", place=place, code=code), 303)
 
 
-def _open_ballot_by_code(place: str, voting_code: str) -> Any:
+def _open_ballot_by_code(place: str, voting_code: str) -> ResponseReturnValue:
     """Open the ballot for a voting letter's code, or show the counter page with the error."""
     try:
         letter = code_validation.letter(voting_code, request.remote_addr or "")
@@ -128,12 +129,12 @@ def _resolve_scanned_path(path: str, community: Place) -> str:
 
 @bp.get("/c/<place>/counter/<code>")
 @allow("counter.serve")
-def person(place: str, code: str) -> Any:
+def person(place: str, code: str) -> ResponseReturnValue:
     """Show the actions available for one resident at the counter."""
     return _render_resident_page(place, code)
 
 
-def _render_resident_page(place: str, code: str, refused: Refused | None = None) -> Any:
+def _render_resident_page(place: str, code: str, refused: Refused | None = None) -> ResponseReturnValue:
     """Render a resident's counter page; return it with its HTTP status."""
     community = get_managed_community(place)
     resident = search.get_by_code(community.id, code)
@@ -152,7 +153,7 @@ def _render_resident_page(place: str, code: str, refused: Refused | None = None)
 
 @bp.post("/c/<place>/counter/<code>/second")
 @allow("proposal.second")
-def second(place: str, code: str) -> Any:
+def second(place: str, code: str) -> ResponseReturnValue:
     """Second a proposal on a resident's behalf and return to their counter page."""
     community = get_managed_community(place)
     resident = search.get_by_code(community.id, code)

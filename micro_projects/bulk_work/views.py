@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.bulk_work.blueprint import bp
 from micro_projects.bulk_work.links import TABLES, list_batch_links
@@ -22,7 +22,7 @@ from micro_projects.web.preview import BACK, PreviewRequired, list_hidden_fields
 
 @bp.route(f"/bulk/<code>/<any({', '.join(TABLES)}):step>", methods=["GET", "POST"])
 @allow("bulk.open")
-def edit_table(code: str, step: str) -> Any:
+def edit_table(code: str, step: str) -> ResponseReturnValue:
     """Show one step's table for a batch, or save its ticked rows after one preview."""
     cycle = find_batch(code)
     permit(get_actor(), TABLES[step].permission, cycle.place_id, cycle.path)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import actions, batch_actions, hookspecs, queries
@@ -25,7 +25,7 @@ DEFAULT_WINDOW = timedelta(days=14)
 
 @bp.route("/c/<place>/<int:year>/batches/new", methods=["GET", "POST"])
 @allow("cycle.open_batch")
-def next_batch(place: str, year: int) -> Any:
+def next_batch(place: str, year: int) -> ResponseReturnValue:
     """Ask for the cut-off date and open the next batch."""
     community = place_queries.community(place)
     actor = get_actor()

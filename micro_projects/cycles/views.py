@@ -8,6 +8,7 @@ from itertools import count
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -32,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/cycles/new")
 @allow("cycle.plan")
-def plan(place: str) -> Any:
+def plan(place: str) -> ResponseReturnValue:
     """Show the planning form for the next year without a cycle, prefilled with the previous or default rules."""
     community = _get_permitted_community(place)
     return _render_plan_page(_build_plan_form(community), community)
@@ -120,7 +121,7 @@ def _render_plan_page(form: PlanCycle, community: Place, extra: Sequence[str] = 
 
 @bp.post("/c/<place>/cycles/new")
 @allow("cycle.plan")
-def plan_post(place: str) -> Any:
+def plan_post(place: str) -> ResponseReturnValue:
     """Validate the plan and show a preview; once confirmed, create the cycle and redirect to it."""
     community = _get_permitted_community(place)
     form = _build_plan_form(community)
@@ -171,7 +172,7 @@ def _render_preview(form: PlanCycle, community: Place) -> str:
 
 @bp.get("/c/<place>/<cycle:year>/open")
 @allow("cycle.open")
-def opening(place: str, year: Slug) -> Any:
+def opening(place: str, year: Slug) -> str:
     """Show the officer the rules and dates that opening the cycle will publish."""
     community = place_queries.community(place)
     cycle = queries.cycle(place, year)
@@ -190,7 +191,7 @@ def opening(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/open")
 @allow("cycle.open")
-def open_cycle(place: str, year: Slug) -> Any:
+def open_cycle(place: str, year: Slug) -> ResponseReturnValue:
     """Open the cycle, which freezes its rules and posts them for public notice, then redirect to it."""
     cycle = queries.cycle(place, year)
     with publish() as at:

@@ -6,6 +6,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from flask import Blueprint, Flask, current_app, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
@@ -100,7 +101,7 @@ def _describe(cast: casting.Cast) -> positions.Stand:
 
 @bp.get("/demo")
 @allow("front.read")
-def guide() -> Any:
+def guide() -> ResponseReturnValue:
     """Show the demo guide, or a running skip's progress. After a skip, redirect to the visitor's proposal."""
     home = current_app.extensions["settings"].home
     if (progress := moving.played(home)) is not None:
@@ -123,7 +124,7 @@ def guide() -> Any:
 
 @bp.post("/demo/enter")
 @allow("people.sign_in")
-def enter_as() -> Any:
+def enter_as() -> ResponseReturnValue:
     """Sign in as a resident, moderator or auditor, and redirect to where that role has something to do."""
     casts = _list_casts()
     role = request.form.get("demo_role")
@@ -141,7 +142,7 @@ def enter_as() -> Any:
     return _sign_in(_get_cast(stand.place).login("moderator"), url)
 
 
-def _enter_as_resident(casts: list[casting.Cast]) -> Any:
+def _enter_as_resident(casts: list[casting.Cast]) -> ResponseReturnValue:
     """Sign in as the resident that the visitor already is or was, and keep the page that they were heading for."""
     resident = _recall_resident()
     person_id = _get_person_id()
@@ -178,7 +179,7 @@ def _find_home(resident: Account | None) -> casting.Cast | None:
     )
 
 
-def _sign_in(login: str, url: str) -> Any:
+def _sign_in(login: str, url: str) -> ResponseReturnValue:
     """Redirect to `url` as this account, remembering which resident the visitor was."""
     account = require_found(people_queries.account(login), NOT_HERE)
     resident = _recall_resident()
@@ -192,7 +193,7 @@ def _sign_in(login: str, url: str) -> Any:
 
 @bp.post("/demo/<place>/try")
 @allow("people.sign_in")
-def try_it(place: str) -> Any:
+def try_it(place: str) -> ResponseReturnValue:
     """Become a resident of the community, and redirect to ``next`` or to the page for its current phase."""
     cast = _get_cast(place)
     resident = _recall_resident()
@@ -202,7 +203,7 @@ def try_it(place: str) -> Any:
 
 @bp.post("/demo/<place>/next")
 @allow("front.read")
-def go_on(place: str) -> Any:
+def go_on(place: str) -> ResponseReturnValue:
     """Start simulating a demo community's next phase in the background and redirect to its progress."""
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
     own = phases.find_own_proposal(_get_cast(place), _get_person_id())

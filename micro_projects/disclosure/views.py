@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from flask import jsonify, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.places import queries as place_queries
@@ -42,7 +43,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/notices/<code>")
 @allow("notice.read")
-def notice(code: str) -> Any:
+def notice(code: str) -> str:
     """Show a notice with its content, deadline, objections and held subjects."""
     at = now()
     page = page_queries.load_notice_page(code)
@@ -97,7 +98,7 @@ def notice(code: str) -> Any:
 
 @bp.get("/notices/<code>.json")
 @allow("notice.read")
-def notice_json(code: str) -> Any:
+def notice_json(code: str) -> ResponseReturnValue:
     """Return a notice's log entry, facts and period as JSON."""
     page = page_queries.load_notice_page(code)
     notice_row = page.notice
@@ -122,7 +123,7 @@ def notice_json(code: str) -> Any:
 
 @bp.get("/c/<place>/notices")
 @allow("notice.read")
-def of_place(place: str) -> Any:
+def of_place(place: str) -> str:
     """Show an area's notices, with those open to objections first. Unknown filter values are ignored."""
     area = place_queries.place(place)
     rank, _, number = paging.after().partition("-")
@@ -149,7 +150,7 @@ def of_place(place: str) -> Any:
 
 @bp.get("/notices/<code>/report")
 @allow("notice.report_posted")
-def report_form(code: str) -> Any:
+def report_form(code: str) -> ResponseReturnValue:
     """Show the form on which a worker reports posting a notice on a board."""
     page = page_queries.load_notice_page(code)
     return _render_report_form(page, build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack))
@@ -157,7 +158,7 @@ def report_form(code: str) -> Any:
 
 @bp.post("/notices/<code>/report")
 @allow("notice.report_posted")
-def report(code: str) -> Any:
+def report(code: str) -> ResponseReturnValue:
     """Record that a notice was posted on a board, with the uploaded photo."""
     page = page_queries.load_notice_page(code)
     notice_row = page.notice
@@ -216,7 +217,7 @@ def _render_report_form(
 
 @bp.post("/notices/<code>/letter-box")
 @allow("notice.confirm_letter_box")
-def letter_box(code: str) -> Any:
+def letter_box(code: str) -> ResponseReturnValue:
     """Record that a worker checked the letter box after the notice ended."""
     notice_row = queries.notice(code)
     with begin_write() as at:

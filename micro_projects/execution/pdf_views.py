@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.acceptance import rules as acceptance_rules
@@ -24,7 +25,7 @@ from micro_projects.web.pdf.documents import Data, Document
 
 @bp.get("/projects/<code>/contract.pdf")
 @allow("project.read")
-def contract_pdf(code: str) -> Any:
+def contract_pdf(code: str) -> ResponseReturnValue:
     """Return the public contract summary as a PDF, without personal data."""
     return documents.send_pdf(
         lambda: _build_contract_summary(page_queries.load_project_page(code)), f"{code}-contract"
@@ -33,7 +34,7 @@ def contract_pdf(code: str) -> Any:
 
 @bp.get("/projects/<code>/acceptance.pdf")
 @allow("project.read")
-def acceptance_pdf(code: str) -> Any:
+def acceptance_pdf(code: str) -> ResponseReturnValue:
     """Return the blank acceptance checklist as a PDF, for use on site."""
     return documents.send_pdf(
         lambda: _build_acceptance_checklist(page_queries.load_project_page(code)), f"{code}-acceptance"

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -21,14 +20,14 @@ from micro_projects.web.context import now
 
 @bp.get("/projects/<code>")
 @allow("project.read")
-def project(code: str) -> Any:
+def project(code: str) -> str:
     """Show a project's public page: cost, contractor, progress and available actions."""
     return render_template("execution/project.html", **project_page(code, now()))
 
 
 @bp.get("/projects/<code>/postings")
 @allow("project.read")
-def postings(code: str) -> Any:
+def postings(code: str) -> str:
     """List a project's ledger postings, oldest first."""
     page = page_queries.load_project_page(code)
     return render_template(
@@ -43,6 +42,6 @@ def postings(code: str) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/projects")
 @allow("project.read")
-def projects(place: str, year: Slug) -> Any:
+def projects(place: str, year: Slug) -> ResponseReturnValue:
     """List a cycle's projects with their progress, paginated."""
     return render_projects(place_queries.place(place), cycle_queries.cycle(place, year))

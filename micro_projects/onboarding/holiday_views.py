@@ -6,9 +6,9 @@ Both preview the calendar changes and public log entries before saving.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects import tables
 from micro_projects.community.people import pending_files
@@ -44,7 +44,7 @@ _UPLOAD_KIND = "calendar"
 
 @bp.get("/people/holidays")
 @allow("places.import_calendar")
-def holidays() -> Any:
+def holidays() -> ResponseReturnValue:
     """Show the forms for pasting a holiday notice or uploading a calendar table."""
     return _render_import_page()
 
@@ -94,7 +94,7 @@ def calendar_sample() -> Response:
 
 @bp.post("/people/holidays")
 @allow("places.import_calendar")
-def bring_holidays() -> Any:
+def bring_holidays() -> ResponseReturnValue:
     """Preview or import a pasted notice, which gives one year's holidays and possibly days of the previous
     December.
     """
@@ -111,7 +111,7 @@ def bring_holidays() -> Any:
 
 @bp.post("/people/holidays/table")
 @allow("places.import_calendar")
-def bring_calendar() -> Any:
+def bring_calendar() -> ResponseReturnValue:
     """Preview or import a calendar table.
 
     Only the listed days change, unless `whole` says it replaces entire years.
@@ -150,7 +150,7 @@ def _preview_or_import(
     fields: Sequence[tuple[str, str]],
     preview: ImportPreview | None = None,
     partial_years: Sequence[int] = (),
-) -> Any:
+) -> ResponseReturnValue:
     """Render a preview of the calendar changes or, once it is confirmed, import them and redirect.
 
     `fields` are the hidden fields that resubmit the same days. If the calendar changed in between, the preview is

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 from flask import Response, current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import pending_files
@@ -48,7 +48,7 @@ _XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 
 @bp.before_app_request
-def redirect_to_setup() -> Any:
+def redirect_to_setup() -> ResponseReturnValue:
     """Redirect entry pages to setup until a district exists. Once it does, the process stops checking."""
     if request.endpoint not in _ENTRANCES or current_app.extensions.get(_SETUP_KEY):
         return None
@@ -60,7 +60,7 @@ def redirect_to_setup() -> Any:
 
 @bp.get("/start")
 @allow("founding.found")
-def start() -> Any:
+def start() -> ResponseReturnValue:
     """Show the setup code form, or the workbook upload form once the code is entered. Redirects home after setup."""
     if queries.is_founded():
         return redirect(url_for("front.home"))
@@ -73,7 +73,7 @@ def start() -> Any:
 
 @bp.post("/start")
 @allow("founding.found")
-def open_start() -> Any:
+def open_start() -> ResponseReturnValue:
     """Check the submitted setup code and redirect to the setup page."""
     form = SetupCodeForm()
     try:
@@ -96,7 +96,7 @@ def template() -> Response:
 
 @bp.post("/start/check")
 @allow("founding.found")
-def check() -> Any:
+def check() -> ResponseReturnValue:
     """Preview what the uploaded workbook would set up, or list its invalid rows."""
     _require_setup_session()
     return _handle_upload(WorkbookUploadForm())
@@ -104,7 +104,7 @@ def check() -> Any:
 
 @bp.post("/start/typed")
 @allow("founding.found")
-def check_typed() -> Any:
+def check_typed() -> ResponseReturnValue:
     """Preview what the minimal setup form (one community and an administrator) would set up."""
     _require_setup_session()
     form = MinimalSetupForm(prefix="typed")
@@ -118,7 +118,7 @@ def check_typed() -> Any:
 
 @bp.post("/start/found")
 @allow("founding.found")
-def found() -> Any:
+def found() -> ResponseReturnValue:
     """Set up the district from the previewed workbook and sign in its administrator."""
     _require_setup_session()
     form = ConfirmSetupForm()
@@ -145,21 +145,21 @@ def found() -> Any:
 
 @bp.get("/people/add")
 @allow("founding.add")
-def bring() -> Any:
+def bring() -> ResponseReturnValue:
     """Show the upload form for adding areas, staff or council members from a workbook."""
     return _render_upload_page(WorkbookUploadForm())
 
 
 @bp.post("/people/add")
 @allow("founding.add")
-def check_added() -> Any:
+def check_added() -> ResponseReturnValue:
     """Preview what the uploaded workbook would add, or list its invalid rows."""
     return _handle_upload(WorkbookUploadForm())
 
 
 @bp.post("/people/add/confirm")
 @allow("founding.add")
-def add() -> Any:
+def add() -> ResponseReturnValue:
     """Add the previewed workbook's new areas, roles and seats, then redirect to the administration page."""
     form = ConfirmAdditionsForm()
     data = pending_files.load_pending_file(form.token.data or "", _SETUP_KEY).encode("latin-1")
@@ -184,7 +184,7 @@ def _require_setup_session() -> None:
     require(setup_code.is_open(), rules.NOT_OPEN)
 
 
-def _handle_upload(form: WorkbookUploadForm) -> Any:
+def _handle_upload(form: WorkbookUploadForm) -> ResponseReturnValue:
     """Validate the upload form and respond with the workbook's preview or its errors."""
     if not form.validate():
         return _render_upload_page(form), 422
@@ -194,7 +194,7 @@ def _handle_upload(form: WorkbookUploadForm) -> Any:
 
 def _preview_workbook(
     form: WorkbookUploadForm, data: bytes, minimal_form: MinimalSetupForm | None = None
-) -> Any:
+) -> ResponseReturnValue:
     """Respond with the preview of workbook `data`, or with the upload form and its errors.
 
     The file is retained for the next attempt.

@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 from flask import Response, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.data_retention import actions
 from micro_projects.kernel.refusal import N_, Refused
@@ -22,7 +23,7 @@ from micro_projects.web.preview import ask_first
 
 @bp.get("/account/data")
 @allow("people.own_data")
-def own_data_page() -> Any:
+def own_data_page() -> ResponseReturnValue:
     """Show the user's stored personal data, its retention period and the deletion options."""
     return _render_page(None)
 
@@ -37,7 +38,7 @@ def _render_page(refused: Refused | None) -> str:
 
 @bp.get("/account/data.json")
 @allow("people.own_data")
-def own_data_file() -> Any:
+def own_data_file() -> ResponseReturnValue:
     """Send all of the user's personal data as a JSON download."""
     body = json.dumps(personal_data.build_export(get_actor(), now()), ensure_ascii=False, indent=1)
     response = Response(body, mimetype="application/json")
@@ -49,7 +50,7 @@ def own_data_file() -> Any:
 @bp.post("/account/data/contacts")
 @allow("people.forget_contacts")
 @ask_first(N_("删除手机、地址和收通知的地址以后，忘记密码要到社区窗口办。"))
-def forget_contacts() -> Any:
+def forget_contacts() -> ResponseReturnValue:
     """Delete the user's phone number, postal address and messaging contacts."""
     return handle_form(
         None,
@@ -62,7 +63,7 @@ def forget_contacts() -> Any:
 @bp.post("/account/data/close")
 @allow("people.close_account")
 @ask_first(N_("注销以后不能再登录，联系方式同时删除。"))
-def close_account() -> Any:
+def close_account() -> ResponseReturnValue:
     """Close the user's account and sign them out."""
     return handle_form(
         None, lambda at: actions.close_account(get_actor(), at), _render_page, lambda _done: _sign_out()

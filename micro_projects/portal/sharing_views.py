@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template
+from flask.typing import ResponseReturnValue
 
 from micro_projects.portal import sharing
 from micro_projects.portal.blueprint import bp
@@ -16,7 +15,7 @@ from micro_projects.web.pdf.documents import pdf
 
 @bp.get("/pass-on/<kind>/<code>")
 @allow("front.read")
-def pass_on(kind: str, code: str) -> Any:
+def pass_on(kind: str, code: str) -> str:
     """Show the share page for a proposal, notice or round."""
     content = sharing.load_share_content(kind, code, now())
     return render_template(
@@ -26,7 +25,7 @@ def pass_on(kind: str, code: str) -> Any:
 
 @bp.get("/pass-on/<kind>/<code>.png")
 @allow("front.read")
-def passed_picture(kind: str, code: str) -> Any:
+def passed_picture(kind: str, code: str) -> ResponseReturnValue:
     """Send an item's PNG share card, which is also used in link previews."""
     content = sharing.load_share_content(kind, code, now())
     with acquire_slot():
@@ -35,7 +34,7 @@ def passed_picture(kind: str, code: str) -> Any:
 
 @bp.get("/pass-on/<kind>/<code>.pdf")
 @allow("front.read")
-def poster(kind: str, code: str) -> Any:
+def poster(kind: str, code: str) -> ResponseReturnValue:
     """Send an item's printable PDF poster."""
     content = sharing.load_share_content(kind, code, now())
     with acquire_slot():

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import Response, current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -24,7 +25,7 @@ YEAR = 365 * 24 * 3600
 
 @bp.get("/")
 @allow("front.read")
-def home() -> Any:
+def home() -> str:
     """Show the home page, or its simplified version in large-print mode (长辈版)."""
     actor = get_actor_or_none()
     preferred = current_community.find_preferred(actor)
@@ -41,7 +42,7 @@ def home() -> Any:
 
 @bp.get("/c/<place>")
 @allow("front.read")
-def community(place: str) -> Any:
+def community(place: str) -> str:
     """Show a community's page: its current cycle, running notices and role holders."""
     area = place_queries.community(place)
     return render_template("portal/community.html", **pages.community(area, get_actor_or_none(), now()))
@@ -49,7 +50,7 @@ def community(place: str) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>")
 @allow("front.read")
-def cycle(place: str, year: Slug) -> Any:
+def cycle(place: str, year: Slug) -> str:
     """Show a cycle's page: stages and dates, rules, budget and links."""
     area = place_queries.community(place)
     return render_template("portal/cycle.html", **pages.cycle(area, year, get_actor_or_none(), now()))
@@ -57,7 +58,7 @@ def cycle(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/proof")
 @allow("front.read")
-def cycle_proof(place: str, year: Slug) -> Any:
+def cycle_proof(place: str, year: Slug) -> str:
     """Show the hash of a cycle's rules and links to its evidence, for independent verification."""
     area = place_queries.community(place)
     selected_cycle = cycle_queries.cycle(place, year)
@@ -66,7 +67,7 @@ def cycle_proof(place: str, year: Slug) -> Any:
 
 @bp.get("/desk")
 @allow("front.desk")
-def desk() -> Any:
+def desk() -> str:
     """Show the current user's task list."""
     return render_template("portal/task_list.html", **task_list.build_page_context(get_actor(), now()))
 
@@ -79,28 +80,28 @@ def list_resident_tasks() -> list[dict[str, Any]]:
 
 @bp.get("/search")
 @allow("front.read")
-def search() -> Any:
+def search() -> str:
     """Show search results over public content."""
     return render_template("portal/search.html", **pages.search(request.args))
 
 
 @bp.get("/help")
 @allow("front.read")
-def help_page() -> Any:
+def help_page() -> str:
     """Show the guides, and how to get assisted service in person (代办)."""
     return render_template("portal/help.html", places=place_queries.communities())
 
 
 @bp.get("/healthz")
 @allow("front.read")
-def healthz() -> Any:
+def healthz() -> ResponseReturnValue:
     """Respond ``ok`` as a liveness probe."""
     return Response("ok\n", mimetype="text/plain")
 
 
 @bp.get("/readyz")
 @allow("front.read")
-def readyz() -> Any:
+def readyz() -> ResponseReturnValue:
     """Respond 200 if the database works, a district exists and the scheduler is running; otherwise 503 with the
     reason.
     """
@@ -113,7 +114,7 @@ def readyz() -> Any:
 
 @bp.get("/robots.txt")
 @allow("front.read")
-def robots() -> Any:
+def robots() -> ResponseReturnValue:
     """Send robots.txt, which excludes sign-in-only pages and search."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     closed = (f"Disallow: /{path}" for path in _NOT_INDEXED)
@@ -137,7 +138,7 @@ _NOT_INDEXED = (
 
 @bp.post("/preferences")
 @allow("front.preferences")
-def preferences() -> Any:
+def preferences() -> ResponseReturnValue:
     """Store the language and print size in cookies, then redirect back."""
     response = redirect(same_site(request.form.get("next"), url_for("front.home")), 303)
     if request.form.get("lang") in LOCALES:

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files.uploads import discard_on_failure
 from micro_projects.community.people.models import RollEntry
@@ -48,7 +49,7 @@ def restrict_draft_access() -> None:
 
 
 @bp.before_request
-def redirect_submitted_draft() -> Any:
+def redirect_submitted_draft() -> ResponseReturnValue:
     """Redirect the old URL of a submitted draft to its receipt, and refuse further edits there."""
     code = (request.view_args or {}).get("code", "")
     actor = get_actor_or_none()
@@ -66,7 +67,7 @@ def redirect_submitted_draft() -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
-def new(place: str, year: Slug) -> Any:
+def new(place: str, year: Slug) -> ResponseReturnValue:
     """Show the form for a new draft, optionally prefilled from an earlier one."""
     cycle = cycle_queries.cycle(place, year)
     actions.require_opened(cycle)
@@ -84,7 +85,7 @@ def new(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
-def new_post(place: str, year: Slug) -> Any:
+def new_post(place: str, year: Slug) -> ResponseReturnValue:
     """Create a proposal and submit it, or keep it as a draft."""
     cycle = cycle_queries.cycle(place, year)
     form = ProposalForm(cycle.place_id)
@@ -152,7 +153,7 @@ def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price
 
 @bp.get("/proposals/<code>/edit")
 @allow("proposal.edit")
-def edit(code: str) -> Any:
+def edit(code: str) -> ResponseReturnValue:
     """Show the edit form for the user's draft."""
     proposal = _require_own_draft(code)
     form = ProposalForm(
@@ -164,7 +165,7 @@ def edit(code: str) -> Any:
 
 @bp.post("/proposals/<code>/edit")
 @allow("proposal.edit")
-def edit_post(code: str) -> Any:
+def edit_post(code: str) -> ResponseReturnValue:
     """Save a draft, and submit it if asked."""
     proposal = queries.by_code(code)
     form = ProposalForm(proposal.place_id)
@@ -228,14 +229,14 @@ def _require_own_draft(code: str) -> Proposal:
 
 @bp.get("/proposals/<code>/submit")
 @allow("proposal.submit")
-def submitting(code: str) -> Any:
+def submitting(code: str) -> ResponseReturnValue:
     """Show similar proposals and a preview of what submitting will publish (P2)."""
     return _render_submit_page(_require_own_draft(code))
 
 
 @bp.post("/proposals/<code>/submit")
 @allow("proposal.submit")
-def submit(code: str) -> Any:
+def submit(code: str) -> ResponseReturnValue:
     """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
     expired_drafts.redirect_if_expired(proposal, now())
@@ -288,7 +289,7 @@ def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
 
 @bp.get("/proposals/<code>/receipt")
 @allow("proposal.read_draft")
-def receipt(code: str) -> Any:
+def receipt(code: str) -> str:
     """Show the author a receipt (已收到) for a submitted proposal, with the next steps."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
@@ -306,7 +307,7 @@ def receipt(code: str) -> Any:
 
 @bp.post("/proposals/<code>/second")
 @allow("proposal.second")
-def second(code: str) -> Any:
+def second(code: str) -> ResponseReturnValue:
     """Second a proposal (P3)."""
     proposal = queries.by_code(code)
     with begin_write() as at:
@@ -317,7 +318,7 @@ def second(code: str) -> Any:
 
 @bp.post("/proposals/<code>/second/revise")
 @allow("proposal.second")
-def revise_second(code: str) -> Any:
+def revise_second(code: str) -> ResponseReturnValue:
     """Disown a second that a worker entered for the user, or give it after all."""
     proposal = queries.by_code(code)
     with begin_write() as at:
@@ -327,14 +328,14 @@ def revise_second(code: str) -> Any:
 
 @bp.get("/proposals/<code>/second-for")
 @allow("proposal.second")
-def second_for(code: str) -> Any:
+def second_for(code: str) -> ResponseReturnValue:
     """Show the form in which a worker seconds a proposal on a resident's behalf."""
     return _render_second_page(SecondForm(), code)
 
 
 @bp.post("/proposals/<code>/second-for")
 @allow("proposal.second")
-def second_for_post(code: str) -> Any:
+def second_for_post(code: str) -> ResponseReturnValue:
     """Enter a second for a resident (P3, 代办)."""
     form = SecondForm()
     proposal = queries.by_code(code)
@@ -366,7 +367,7 @@ def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 
 @bp.get("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
-def withdrawing(code: str) -> Any:
+def withdrawing(code: str) -> str:
     """Show the confirmation page for withdrawing a proposal."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
@@ -377,7 +378,7 @@ def withdrawing(code: str) -> Any:
 
 @bp.post("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
-def withdraw(code: str) -> Any:
+def withdraw(code: str) -> ResponseReturnValue:
     """Withdraw a proposal."""
     forget_submissions()
     proposal = queries.by_code(code)
@@ -388,14 +389,14 @@ def withdraw(code: str) -> Any:
 
 @bp.get("/proposals/<code>/appeal")
 @allow("proposal.appeal")
-def appealing(code: str) -> Any:
+def appealing(code: str) -> ResponseReturnValue:
     """Show the form for the author's single appeal against screening (P4)."""
     return _render_appeal_page(AppealForm(), code)
 
 
 @bp.post("/proposals/<code>/appeal")
 @allow("proposal.appeal")
-def appeal(code: str) -> Any:
+def appeal(code: str) -> ResponseReturnValue:
     """Submit an appeal against screening (P4)."""
     form = AppealForm()
     proposal = queries.by_code(code)
@@ -426,7 +427,7 @@ def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
 
 @bp.post("/proposals/<code>/carry")
 @allow("proposal.carry")
-def carry(code: str) -> Any:
+def carry(code: str) -> ResponseReturnValue:
     """Carry a deferred proposal into the community's next cycle."""
     proposal = queries.by_code(code)
     next_cycle = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).slug)

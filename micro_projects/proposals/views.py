@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.inbox import hooks as inbox_hooks
@@ -67,7 +67,7 @@ WORDS = {
 
 @bp.get("/c/<place>/<cycle:year>/proposals")
 @allow("proposal.read")
-def listing(place: str, year: Slug) -> Any:
+def listing(place: str, year: Slug) -> ResponseReturnValue:
     """List a cycle's proposals, with filters, search and a map."""
     return render_proposals(place_queries.place(place), cycle_queries.cycle(place, year))
 
@@ -127,7 +127,7 @@ def _describe_next_steps(
 
 @bp.get("/proposals/<code>")
 @allow("proposal.read")
-def proposal(code: str) -> Any:
+def proposal(code: str) -> str:
     """Show a proposal with its status, timeline and available actions."""
     actor = get_actor_or_none()
     at = now()
@@ -198,7 +198,7 @@ def proposal(code: str) -> Any:
 
 @bp.get("/proposals/<code>/versions/<int:number>")
 @allow("proposal.read")
-def version(code: str, number: int) -> Any:
+def version(code: str, number: int) -> str:
     """Show one version of a proposal and its changes from the previous one."""
     details = page_queries.load_proposal_page(code)
     new, old = page_queries.two_versions(details.proposal.id, number)

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -29,21 +30,21 @@ PAGE_SIZE = 50
 
 @bp.get("/reports")
 @allow("reports.read")
-def open_overview() -> Any:
+def open_overview() -> ResponseReturnValue:
     """Redirect to the overview of the user's area in its latest year."""
     return _redirect_to_latest("reports.show_overview", find_own_area())
 
 
 @bp.get("/reports/<place>")
 @allow("reports.read")
-def open_area_overview(place: str) -> Any:
+def open_area_overview(place: str) -> ResponseReturnValue:
     """Redirect to the overview of an area's latest year."""
     return _redirect_to_latest("reports.show_overview", place_queries.place(place))
 
 
 @bp.get("/reports/disclosures")
 @allow("reports.read")
-def open_compliance() -> Any:
+def open_compliance() -> ResponseReturnValue:
     """Redirect to the compliance report of the user's area in its latest year with projects."""
     return _redirect_to_latest("reports.show_compliance", find_own_area(), needs_projects=True)
 
@@ -57,7 +58,7 @@ def find_own_area() -> Place:
     return require_found(place_queries.district(), rules.NO_REPORT)
 
 
-def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> Any:
+def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> ResponseReturnValue:
     """Redirect to a report on the area's latest year, or on this year if it has none."""
     years = load_years(place)
     year = max(

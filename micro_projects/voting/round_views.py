@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.batch import Slug
@@ -32,7 +31,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/c/<place>/<cycle:year>/rounds")
 @allow("round.read")
-def index(place: str, year: Slug) -> Any:
+def index(place: str, year: Slug) -> str:
     """List a community's rounds for a year, and its imported rounds."""
     community = place_queries.place(place)
     rounds = [*queries.listed(community.id, year), *queries.imported(community.id)]
@@ -50,12 +49,12 @@ def index(place: str, year: Slug) -> Any:
 
 @bp.get("/rounds/<code>", endpoint="round")
 @allow("round.read")
-def round_page(code: str) -> Any:
+def round_page(code: str) -> ResponseReturnValue:
     """Show a round's projects, dates, eligibility and turnout. Never shows a voter's choices."""
     return _render_round_page(queries.round_or_404(code), VoidForm(), None)
 
 
-def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
+def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -> str:
     """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
@@ -113,14 +112,14 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
 
 @bp.get("/rounds/<code>/ballot.pdf")
 @allow("round.read")
-def specimen(code: str) -> Any:
+def specimen(code: str) -> ResponseReturnValue:
     """Download the round's specimen ballot as a PDF."""
     return documents.send_pdf(lambda: paper_specimen.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")
 @allow("round.ask_void")
-def ask_void(code: str) -> Any:
+def ask_void(code: str) -> ResponseReturnValue:
     """File a motion to void the round."""
     round_ = queries.round_or_404(code)
     form = VoidForm()
@@ -136,7 +135,7 @@ def ask_void(code: str) -> Any:
 
 @bp.post("/rounds/<code>/void/consent")
 @allow("round.consent_void")
-def consent_void(code: str) -> Any:
+def consent_void(code: str) -> ResponseReturnValue:
     """Record the district's consent to voiding a second round in the cycle."""
     round_ = queries.round_or_404(code)
     by = get_actor()

@@ -9,6 +9,7 @@ from typing import Any
 
 from cryptography.exceptions import InvalidTag
 from flask import Flask, Response, current_app, g, jsonify, redirect, render_template, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import HTTPException, MethodNotAllowed
@@ -187,7 +188,7 @@ def init(app: Flask) -> None:
     """Register the error handlers."""
 
     @app.errorhandler(Refused)
-    def refused(error: Refused) -> Any:
+    def refused(error: Refused) -> ResponseReturnValue:
         """Render a `Refused` as an error response (with Retry-After for a 503), or treat it as a duplicate if the
         same form already succeeded.
         """
@@ -197,7 +198,7 @@ def init(app: Flask) -> None:
         return (*response, {"Retry-After": str(AGAIN_SECONDS)}) if response[1] == 503 else response
 
     @app.errorhandler(DuplicateSubmission)
-    def sent_before(error: Exception) -> Any:
+    def sent_before(error: Exception) -> ResponseReturnValue:
         """Handle a duplicate form submission: redirect to where the first one led, or say that it was already
         processed.
         """
@@ -206,13 +207,13 @@ def init(app: Flask) -> None:
         return redirect(redirect_url, 303) if redirect_url else render_refusal(DONE_BEFORE)
 
     @app.errorhandler(CSRFError)
-    def expired(error: CSRFError) -> Any:
+    def expired(error: CSRFError) -> ResponseReturnValue:
         """Render the expired-form error for a failed CSRF check, noting whether the typed text may be shown again."""
         g.own_expired = is_post_from_this_site() and not has_signed_out_since_render()
         return render_refusal(EXPIRED_FORM)
 
     @app.errorhandler(HTTPException)
-    def http(error: HTTPException) -> Any:
+    def http(error: HTTPException) -> ResponseReturnValue:
         """Render an HTTP error as the application's error page or problem JSON; redirects pass through."""
         if error.code is not None and 300 <= error.code < 400:
             return error
@@ -223,7 +224,7 @@ def init(app: Flask) -> None:
         )
 
     @app.errorhandler(InvalidTag)
-    def other_key(error: InvalidTag) -> Any:
+    def other_key(error: InvalidTag) -> ResponseReturnValue:
         """Log a decryption failure and render the error that says the personal data key is wrong."""
         app.logger.exception(
             "keys/people-1.key cannot decrypt the requested personal data; see micro-projects doctor"
@@ -231,7 +232,7 @@ def init(app: Flask) -> None:
         return render_refusal(_choose_refusal(error, OTHER_KEY))
 
     @app.errorhandler(Exception)
-    def broken(error: Exception) -> Any:
+    def broken(error: Exception) -> ResponseReturnValue:
         """Log an unexpected exception and render a 500, or a 503 if the database or disk is unavailable; in tests,
         re-raise all but database errors.
         """

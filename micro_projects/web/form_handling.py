@@ -8,9 +8,10 @@ from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import partial
 from html import unescape
-from typing import Any, TypeVar, overload
+from typing import TypeVar, overload
 
 from flask import Flask, Response, g, make_response, redirect, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.pii import without_identity
 from micro_projects.kernel.refusal import Refused
@@ -28,7 +29,7 @@ from micro_projects.web.transactions import ACTED, begin_form_write
 
 T = TypeVar("T")
 A = TypeVar("A")
-Page = Callable[[Refused | None], Any]
+Page = Callable[[Refused | None], ResponseReturnValue]
 TransactionFactory = Callable[[], AbstractContextManager[datetime]]
 
 _FEEDBACK_MARKER = "<!--unsaid-->"
@@ -43,10 +44,10 @@ def handle_form(
     form: Form | None,
     do: Callable[[datetime], T],
     page: Page,
-    then: str | Callable[[T], Any],
+    then: str | Callable[[T], ResponseReturnValue],
     *,
     within: TransactionFactory = ...,
-) -> Any: ...
+) -> ResponseReturnValue: ...
 
 
 @overload
@@ -54,22 +55,22 @@ def handle_form(
     form: Form | None,
     do: Callable[[datetime, A], T],
     page: Page,
-    then: str | Callable[[T], Any],
+    then: str | Callable[[T], ResponseReturnValue],
     *,
     ahead: Callable[[], A],
     within: TransactionFactory = ...,
-) -> Any: ...
+) -> ResponseReturnValue: ...
 
 
 def handle_form(
     form: Form | None,
     do: Callable[..., T],
     page: Page,
-    then: str | Callable[[T], Any],
+    then: str | Callable[[T], ResponseReturnValue],
     *,
     ahead: Callable[[], object] | None = None,
     within: TransactionFactory = begin_form_write,
-) -> Any:
+) -> ResponseReturnValue:
     """Render a form on GET; on POST validate it, call `do(now)` in a write transaction and redirect (303).
 
     `page(refused)` renders the form, also after a validation error or `Refused`. `then` is the redirect URL, or a
@@ -99,7 +100,7 @@ def handle_form(
 
 
 def _redisplay(
-    render_page: Callable[[], Any], status: int, reasons: list[str], error_lines: list[str]
+    render_page: Callable[[], ResponseReturnValue], status: int, reasons: list[str], error_lines: list[str]
 ) -> Response:
     """Redisplay the page with `status`.
 

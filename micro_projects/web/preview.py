@@ -16,6 +16,7 @@ from functools import wraps
 from typing import Any, cast
 
 from flask import Flask, current_app, g, redirect, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from itsdangerous import BadSignature, URLSafeTimedSerializer
 
@@ -244,13 +245,13 @@ def init(app: Flask) -> None:
     """Register error handlers: `PreviewRequired` renders the preview, and `GoBack` redirects to the form."""
 
     @app.errorhandler(PreviewRequired)
-    def unseen(error: PreviewRequired) -> Any:
+    def unseen(error: PreviewRequired) -> ResponseReturnValue:
         """Render the preview of what an action would publish, with a form to confirm it."""
         page = hookspecs.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)
-    def back(error: GoBack) -> Any:
+    def back(error: GoBack) -> ResponseReturnValue:
         """Redirect from the publication preview back to the page of the original form."""
         return redirect(same_site(request.form.get(FROM), "/"), 303)
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_login import current_user
 
 from micro_projects.api.blueprint import bp
@@ -20,7 +20,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/oauth/authorize", methods=["GET", "POST"])
 @allow("api.authorize")
-def authorize() -> Any:
+def authorize() -> ResponseReturnValue:
     """Ask for consent, then send the resident back to the app with a code or a refusal."""
     query = request.args
     apps = queries.get_apps()
@@ -50,7 +50,7 @@ def authorize() -> Any:
     return _return_to_app(code=code)
 
 
-def _return_to_app(**reply: str | None) -> Any:
+def _return_to_app(**reply: str | None) -> ResponseReturnValue:
     """Redirect to the app's registered URI with its state and `reply`."""
     uri = queries.get_apps()[request.args["client_id"]]
     state = {"state": request.args["state"]} if "state" in request.args else {}
@@ -74,7 +74,7 @@ def show_apps() -> str:
 
 @bp.post("/account/apps/revoke")
 @allow("api.revoke")
-def revoke_app() -> Any:
+def revoke_app() -> ResponseReturnValue:
     """Revoke an app's tokens on all of the user's devices."""
     with begin_write() as at:
         actions.revoke_tokens(get_actor(), at, app=request.form.get("app", ""))

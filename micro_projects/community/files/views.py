@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, redirect, request, send_file, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import hookspecs, queries, rules, storage
 from micro_projects.community.files.blueprint import bp
@@ -20,7 +19,7 @@ BRIEFLY = "private, max-age=600"
 
 @bp.get("/files/<token>/<int:width>")
 @allow("files.read")
-def photo(token: str, width: int) -> Any:
+def photo(token: str, width: int) -> ResponseReturnValue:
     """Serve a photo in one of its widths, or redirect to a placeholder if it is redacted."""
     row = queries.openable(token, get_actor_or_none())
     require(row.is_photo and width in rules.WIDTHS, rules.NO_FILE)
@@ -33,7 +32,7 @@ def photo(token: str, width: int) -> Any:
 
 @bp.get("/files/<token>/document")
 @allow("files.read")
-def document(token: str) -> Any:
+def document(token: str) -> ResponseReturnValue:
     """Serve a document as a download, never inline."""
     row = queries.openable(token, get_actor_or_none())
     require(not row.is_photo, rules.NO_FILE)

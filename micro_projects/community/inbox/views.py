@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions, hookspecs, queries
@@ -25,7 +24,7 @@ MOST_ROWS = 500
 
 @bp.get("/letters")
 @allow("letters.read")
-def inbox() -> Any:
+def inbox() -> str:
     """Show a resident's open tasks, then the user's notifications by subject."""
     rows = queries.inbox(get_actor().id, paging.after_id(), MOST_ROWS + 1)
     page = paging.page(rows, lambda row: row.id, count_rows_on_page(rows[:MOST_ROWS], PAGE_SIZE))
@@ -40,7 +39,7 @@ def inbox() -> Any:
 
 @bp.post("/letters/<int:number>/open")
 @allow("letters.mark_read")
-def open_letter(number: int) -> Any:
+def open_letter(number: int) -> ResponseReturnValue:
     """Mark a notification and the rest of its ``group`` as read, and redirect to its target."""
     group = [parse_integer(raw_id) or 0 for raw_id in request.form.get("group", "").split()[:PAGE_SIZE]]
     with begin_write() as now:
@@ -56,7 +55,7 @@ def open_letter(number: int) -> Any:
 
 @bp.post("/letters/read")
 @allow("letters.mark_read")
-def read_all() -> Any:
+def read_all() -> ResponseReturnValue:
     """Mark all notifications as read, up to the newest one that the page showed."""
     raw_id = request.form.get("up_to", "")
     with begin_write() as now:
@@ -66,7 +65,7 @@ def read_all() -> Any:
 
 @bp.post("/follow/<kind>/<code>")
 @allow("letters.follow")
-def follow(kind: str, code: str) -> Any:
+def follow(kind: str, code: str) -> ResponseReturnValue:
     """Follow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
@@ -76,7 +75,7 @@ def follow(kind: str, code: str) -> Any:
 
 @bp.post("/unfollow/<kind>/<code>")
 @allow("letters.unfollow")
-def unfollow(kind: str, code: str) -> Any:
+def unfollow(kind: str, code: str) -> ResponseReturnValue:
     """Unfollow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)

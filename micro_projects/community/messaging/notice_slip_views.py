@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import UTC, datetime
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.messaging import notice_slip_queries, notice_slips, rules, undelivered
 from micro_projects.community.messaging.blueprint import bp
@@ -24,14 +24,14 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 
 @bp.get("/delivery/<place>")
 @allow("delivery.print")
-def slips(place: str) -> Any:
+def slips(place: str) -> ResponseReturnValue:
     """Show a community's active announcements, the slips still to print and the printed batches."""
     return _render_slips_page(_get_permitted_place(place))
 
 
 @bp.post("/delivery/<place>")
 @allow("delivery.print")
-def print_slips(place: str) -> Any:
+def print_slips(place: str) -> ResponseReturnValue:
     """Return the next batch of slips as a PDF and record it as printed, or reprint an earlier batch."""
     community = _get_permitted_place(place)
     try:
@@ -64,7 +64,7 @@ def print_personal_slips(place: str) -> Response:
 
 @bp.post("/delivery/<place>/personal")
 @allow("delivery.print")
-def confirm_personal_slips(place: str) -> Any:
+def confirm_personal_slips(place: str) -> ResponseReturnValue:
     """Record that the slips for personal notifications were handed out."""
     community = _get_permitted_place(place)
     with begin_form_write() as at:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Any
 
 from flask import current_app, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -37,7 +37,7 @@ MOST = 100
 
 @bp.route("/letters/outside", methods=["GET", "POST"])
 @allow("delivery.choose")
-def choose() -> Any:
+def choose() -> ResponseReturnValue:
     """Show and save the user's notification preferences."""
     preferences = queries.choice(get_actor().id)
     phone = queries.address(get_actor().id, "sms")
@@ -94,14 +94,14 @@ def _format_channel_label(channel: str, phone: str) -> str:
 
 @bp.get("/delivery")
 @allow("delivery.look")
-def log() -> Any:
+def log() -> ResponseReturnValue:
     """Show each channel's state, and the last 30 days' counts and failures in the administrator's areas."""
     return _render_log(None)
 
 
 @bp.post("/delivery/test")
 @allow("delivery.send_test")
-def send_test() -> Any:
+def send_test() -> ResponseReturnValue:
     """Queue a test message. It takes the same path as any other, so it tests the sender too."""
     channel = request.form.get("channel", "")
     code = request.form.get("group")
@@ -116,7 +116,7 @@ def send_test() -> Any:
 
 @bp.post("/delivery/resend")
 @allow("delivery.resend")
-def resend() -> Any:
+def resend() -> ResponseReturnValue:
     """Queue one failed message again, or all those of a channel."""
     channel = request.form.get("channel", "")
     only = (parse_integer(request.form["message"]) or 0) if "message" in request.form else None

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -42,7 +43,7 @@ LEAST_DIGITS = 5
 
 @bp.get("/people")
 @allow("people.give_role")
-def administration() -> Any:
+def administration() -> str:
     """List the areas that the user administers; grids are linked from their community's page."""
     paths = [holding.path for holding in get_actor().holdings if holding.role == "admin"]
     return render_template(
@@ -55,7 +56,7 @@ def administration() -> Any:
 
 @bp.get("/people/<place>")
 @allow("people.give_role")
-def place_roles(place: str) -> Any:
+def place_roles(place: str) -> ResponseReturnValue:
     """Show an area's role holders, with the forms for granting and ending roles."""
     return _render_roles_page(_get_permitted_place(place))
 
@@ -99,7 +100,7 @@ def _find_resettable_tokens(place: Place, terms: list[term_queries.RoleTerm]) ->
 
 @bp.post("/people/<place>/give")
 @allow("people.give_role")
-def give_role(place: str) -> Any:
+def give_role(place: str) -> ResponseReturnValue:
     """Process the form for granting a role."""
     area = _get_permitted_place(place)
     form = GiveRole(prefix="giving")
@@ -154,7 +155,7 @@ def _require_matching_name(person_id: int, name: str) -> int:
 
 @bp.post("/people/<place>/end")
 @allow("people.end_role")
-def end_role(place: str) -> Any:
+def end_role(place: str) -> ResponseReturnValue:
     """Process the form for ending a role."""
     area = _get_permitted_place(place)
     form = EndRole(prefix="ending")
@@ -171,7 +172,7 @@ def end_role(place: str) -> Any:
 
 @bp.post("/people/<place>/close")
 @allow("people.close_account_for")
-def close_account(place: str) -> Any:
+def close_account(place: str) -> ResponseReturnValue:
     """Close the account of someone who died or left, after a page that confirms whose it is."""
     area = _get_permitted_place(place)
     form = CloseAccount(prefix="closing")
@@ -220,7 +221,7 @@ def _find_person_id(login_or_number: str) -> int:
 
 @bp.post("/people/<place>/accounts")
 @allow("people.add_account")
-def add_account(place: str) -> Any:
+def add_account(place: str) -> ResponseReturnValue:
     """Create an account with an initial password.
 
     For scripted clients; the interface issues activation slips instead.
@@ -238,7 +239,7 @@ def add_account(place: str) -> Any:
 
 @bp.post("/people/<place>/password")
 @allow("people.reset_password")
-def reset_password(place: str) -> Any:
+def reset_password(place: str) -> ResponseReturnValue:
     """Set an account's password by login. For scripted clients; the interface issues activation slips instead."""
     area = _get_permitted_place(place)
     form = ResetAccount(prefix="resetting")
@@ -262,7 +263,7 @@ def _build_term_choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice
     ]
 
 
-def _redirect_to_roles(place: Place) -> Any:
+def _redirect_to_roles(place: Place) -> ResponseReturnValue:
     """Redirect to the area's roles page."""
     return redirect(url_for("people.place_roles", place=place.code), 303)
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries, rules
@@ -26,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/sign-in")
 @allow("people.sign_in")
-def sign_in() -> Any:
+def sign_in() -> ResponseReturnValue:
     """Show the sign-in page."""
     form = SignIn(next=request.args.get("next", ""))
     return _render_sign_in_page(form)
@@ -40,7 +39,7 @@ def _render_sign_in_page(form: SignIn) -> str:
 
 @bp.post("/sign-in")
 @allow("people.sign_in")
-def sign_in_post() -> Any:
+def sign_in_post() -> ResponseReturnValue:
     """Check the login and password, then sign in or ask for a two-step code.
 
     The slow hash runs outside the write lock.
@@ -74,14 +73,14 @@ def _authenticate(form: SignIn) -> Account:
 
 @bp.post("/sign-out")
 @allow("people.sign_out")
-def sign_out() -> Any:
+def sign_out() -> ResponseReturnValue:
     """Sign out and redirect home. This also applies to an expired session, as the browser may be shared."""
     return sign_out_and_redirect(url_for("front.home"))
 
 
 @bp.route("/account", methods=["GET", "POST"])
 @allow("people.account")
-def account() -> Any:
+def account() -> ResponseReturnValue:
     """Show the user's roles and roll entry, and process the change-password form."""
     form = ChangePassword()
     if form.validate_on_submit():

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import Response, make_response, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import map_actions, map_queries, map_rules, map_sample, queries
 from micro_projects.community.places.blueprint import bp
@@ -21,7 +22,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.get("/c/<place>/map")
 @allow("places.map")
-def map_page(place: str) -> Any:
+def map_page(place: str) -> str:
     """Show a community's current map and its version history."""
     community = queries.community(place)
     return render_template(
@@ -59,7 +60,7 @@ def map_file(place: str) -> Response:
 
 @bp.get("/c/<place>/map/upload")
 @allow("places.import_map")
-def import_map(place: str) -> Any:
+def import_map(place: str) -> ResponseReturnValue:
     """Show the map upload form."""
     return _render_upload_page(_get_permitted_community(place), ImportMap())
 
@@ -77,7 +78,7 @@ def sample_map(place: str) -> Response:
 
 @bp.post("/c/<place>/map/look")
 @allow("places.import_map")
-def look_at_map(place: str) -> Any:
+def look_at_map(place: str) -> ResponseReturnValue:
     """Validate an uploaded map and preview it beside the current one, without saving."""
     community = _get_permitted_community(place)
     form = ImportMap()
@@ -120,7 +121,7 @@ def _parse_submitted_map(
 
 @bp.post("/c/<place>/map/upload")
 @allow("places.import_map")
-def import_map_post(place: str) -> Any:
+def import_map_post(place: str) -> ResponseReturnValue:
     """Validate an uploaded or previewed map and save it as the new version."""
     community = _get_permitted_community(place)
     form = ImportMap()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import abort, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -22,7 +22,7 @@ from micro_projects.web.site_identity import Identity
 
 @bp.route("/admin/site", methods=["GET", "POST"])
 @allow("site.edit_identity")
-def edit_identity() -> Any:
+def edit_identity() -> ResponseReturnValue:
     """Show and save the programme's name, operator, contact, logo and filing numbers."""
     root = _require_root("site.edit_identity")
     identity = queries.read_identity()
@@ -51,7 +51,7 @@ def edit_identity() -> Any:
 
 @bp.route(f"/admin/site/<any({', '.join(rules.PAGES)}):name>", methods=["GET", "POST"])
 @allow("site.edit_page")
-def edit_page(name: str) -> Any:
+def edit_page(name: str) -> ResponseReturnValue:
     """Show and save the operator's text for a page."""
     root = _require_root("site.edit_page")
     texts = _read_texts(name)

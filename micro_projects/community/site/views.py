@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, abort, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.sign_in.two_step_views import POLICY, POLICY_DUE
 from micro_projects.community.site import actions, queries, rules
@@ -50,7 +49,7 @@ def show_policy(name: str) -> str:
 
 @bp.post("/privacy/accept")
 @allow("people.accept_policy")
-def accept_policy() -> Any:
+def accept_policy() -> ResponseReturnValue:
     """Record that the user accepts the privacy notice and the terms."""
 
     def stop_asking(_result: None) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.blueprint import bp
@@ -12,13 +12,13 @@ from micro_projects.web.access import allow
 
 @bp.get("/c/<place>/sessions")
 @allow("session.read")
-def sessions(place: str) -> Any:
+def sessions(place: str) -> ResponseReturnValue:
     """Show a community's council sessions and its petitions to convene one."""
     return sessions_page(place_queries.community(place))
 
 
 @bp.get("/sessions/<code>")
 @allow("session.read")
-def session(code: str) -> Any:
+def session(code: str) -> ResponseReturnValue:
     """Show a session's agenda, attendance and results."""
     return session_page(code)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -21,7 +22,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/c/<place>/<cycle:year>/agenda-opinion")
 @allow("deliberation.read")
-def agenda_opinion(place: str, year: Slug) -> Any:
+def agenda_opinion(place: str, year: Slug) -> ResponseReturnValue:
     """Show the committee's opinion on a cycle's agenda, or its form while the period is open."""
     if cycle_queries.cycle(place, year).pack.prior_review_body:
         return redirect(url_for("proposals.show_prior_review", place=place, year=year), 303)
@@ -30,7 +31,7 @@ def agenda_opinion(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/agenda-opinion")
 @allow("deliberation.agenda_opinion")
-def agenda_opinion_post(place: str, year: Slug) -> Any:
+def agenda_opinion_post(place: str, year: Slug) -> ResponseReturnValue:
     """Submit the committee's opinion on a cycle's agenda (P7)."""
     form = AgendaForm()
     cycle = cycle_queries.cycle(place, year)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.deliberation.forums import (
@@ -35,7 +36,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 @bp.get("/forums/<code>/run")
 @allow("forum.open")
-def run(code: str) -> Any:
+def run(code: str) -> ResponseReturnValue:
     """Show the staff page for running a forum."""
     return _render_staff_page(code)
 
@@ -63,14 +64,14 @@ def _render_staff_page(code: str, extra: list[str] | None = None, **forms: Any) 
     )
 
 
-def _redirect_to_staff_page(code: str) -> Any:
+def _redirect_to_staff_page(code: str) -> ResponseReturnValue:
     """Redirect to the page for running the forum."""
     return redirect(url_for("forums.run", code=code), 303)
 
 
 @bp.post("/forums/<code>/draw")
 @allow("forum.prepare_draw")
-def prepare_draw(code: str) -> Any:
+def prepare_draw(code: str) -> ResponseReturnValue:
     """Set up a forum's random draw, publishing its strata, quotas and the source of the public number."""
     form = AnnounceDrawForm()
     snapshot = draw_actions.snapshot_roll(queries.forum(code))
@@ -86,7 +87,7 @@ def prepare_draw(code: str) -> Any:
 
 @bp.post("/forums/<code>/open")
 @allow("forum.open")
-def open_forum(code: str) -> Any:
+def open_forum(code: str) -> ResponseReturnValue:
     """Open a forum."""
     with begin_write() as at:
         actions.open_forum(get_actor(), queries.forum(code), at)
@@ -95,7 +96,7 @@ def open_forum(code: str) -> Any:
 
 @bp.post("/forums/<code>/participants/<int:number>/confirm")
 @allow("forum.confirm")
-def confirm(code: str, number: int) -> Any:
+def confirm(code: str, number: int) -> ResponseReturnValue:
     """Accept or reject the sign-up of a resident who says they are directly affected."""
     with begin_write() as at:
         forum, row = _get_forum_and_participant(code, number)
@@ -105,7 +106,7 @@ def confirm(code: str, number: int) -> Any:
 
 @bp.post("/forums/<code>/participants/<int:number>/here")
 @allow("forum.check_in")
-def check_in(code: str, number: int) -> Any:
+def check_in(code: str, number: int) -> ResponseReturnValue:
     """Record a participant's arrival at a forum."""
     with begin_write() as at:
         forum, row = _get_forum_and_participant(code, number)
@@ -121,7 +122,7 @@ def _get_forum_and_participant(code: str, number: int) -> tuple[Forum, ForumPart
 
 @bp.post("/forums/<code>/points")
 @allow("forum.note")
-def note(code: str) -> Any:
+def note(code: str) -> ResponseReturnValue:
     """Record a point raised at a forum."""
     form = Note()
     return handle_form(
@@ -137,7 +138,7 @@ def note(code: str) -> Any:
 
 @bp.post("/forums/<code>/hold")
 @allow("forum.hold")
-def hold(code: str) -> Any:
+def hold(code: str) -> ResponseReturnValue:
     """Conclude a forum and publish the points raised."""
     with publish() as at:
         actions.hold(get_actor(), queries.forum(code), at)
@@ -146,7 +147,7 @@ def hold(code: str) -> Any:
 
 @bp.post("/forums/<code>/cancel")
 @allow("forum.cancel")
-def cancel(code: str) -> Any:
+def cancel(code: str) -> ResponseReturnValue:
     """Cancel a forum with the submitted reason."""
     form = Reason()
     return handle_form(
@@ -160,7 +161,7 @@ def cancel(code: str) -> Any:
 
 @bp.get("/forums/<code>/feedback")
 @allow("forum.feedback")
-def feedback(code: str) -> Any:
+def feedback(code: str) -> ResponseReturnValue:
     """Show the form for giving feedback on each of a forum's points."""
     return _render_feedback_page(code)
 
@@ -183,7 +184,7 @@ def _render_feedback_page(code: str, extra: list[str] | None = None) -> str:
 
 @bp.post("/forums/<code>/feedback")
 @allow("forum.feedback")
-def feedback_post(code: str) -> Any:
+def feedback_post(code: str) -> ResponseReturnValue:
     """Publish the submitted outcome and reason for each of a forum's points."""
     submitted = request.form
     numbers = [
@@ -207,7 +208,7 @@ def feedback_post(code: str) -> Any:
 
 @bp.get("/forums/<code>/sign-in-sheet.pdf")
 @allow("forum.check_in")
-def sign_in_sheet(code: str) -> Any:
+def sign_in_sheet(code: str) -> ResponseReturnValue:
     """Return a forum's sign-in sheet as a PDF."""
     details = queries.page(code)
     require(may(get_actor(), "forum.check_in", details.place.id, details.place.path), NOT_ALLOWED)

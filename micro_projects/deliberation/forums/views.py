@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -25,7 +24,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/forums")
 @allow("forum.read")
-def forums(place: str) -> Any:
+def forums(place: str) -> str:
     """Show a community's forums, newest first."""
     community = place_queries.community(place)
     rows = queries.of_place(community.id, after_id(), SIZE + 1)
@@ -41,7 +40,7 @@ def forums(place: str) -> Any:
 
 @bp.get("/c/<place>/forums/new")
 @allow("forum.call")
-def call(place: str) -> Any:
+def call(place: str) -> ResponseReturnValue:
     """Show the form for announcing a forum."""
     return _render_call_page(_get_permitted_community(place), Call(about=request.args.get("about", "")[:40]))
 
@@ -72,7 +71,7 @@ def _render_call_page(community: Place, form: Call, extra: list[str] | None = No
 
 @bp.post("/c/<place>/forums/new")
 @allow("forum.call")
-def call_post(place: str) -> Any:
+def call_post(place: str) -> ResponseReturnValue:
     """Announce a forum from the submitted form and redirect to it."""
     community = _get_permitted_community(place)
     form = Call()
@@ -106,7 +105,7 @@ def _build_plan(form: Call) -> actions.Plan:
 
 @bp.get("/forums/<code>")
 @allow("forum.read")
-def forum(code: str) -> Any:
+def forum(code: str) -> ResponseReturnValue:
     """Show a forum: its topic, how to take part, the points raised and the feedback."""
     return forum_page(code, SignUp())
 
@@ -165,7 +164,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
 
 @bp.post("/forums/<code>/sign-up")
 @allow("forum.sign_up")
-def sign_up(code: str) -> Any:
+def sign_up(code: str) -> ResponseReturnValue:
     """Sign the current user, or a resident assisted by a community worker, up for a forum."""
     form = SignUp()
     return handle_form(
@@ -180,7 +179,7 @@ def sign_up(code: str) -> Any:
 
 @bp.post("/forums/<code>/reply")
 @allow("forum.reply")
-def reply(code: str) -> Any:
+def reply(code: str) -> ResponseReturnValue:
     """Accept or decline an invitation, or leave a forum. An assisting community worker returns to the staff page."""
     choice = request.form.get("choice", "")
     entry = request.form.get("entry", "")[:40]

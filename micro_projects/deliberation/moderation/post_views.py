@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from flask import current_app, has_request_context, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.places import queries as place_queries
@@ -148,7 +149,7 @@ def read_own_text(post: Any) -> str:
 
 @bp.route("/words/policy", methods=["GET", "POST"])
 @allow("conduct.set_policy")
-def edit_policy() -> Any:
+def edit_policy() -> ResponseReturnValue:
     """Let an administrator choose which new posts are reviewed before publication in their area."""
     actor = get_actor()
     places = sorted(

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from flask import jsonify, make_response, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.people.guest_limits import record_attempt
@@ -54,14 +55,14 @@ _GUEST_REPORTER = "guest_reporter"
 
 @bp.get("/words/<token>/report")
 @allow("conduct.report_as_guest")
-def report(token: str) -> Any:
+def report(token: str) -> ResponseReturnValue:
     """Show a contribution with the form for reporting it."""
     return _render_report_page(token, ReportForm())
 
 
 @bp.post("/words/<token>/report")
 @allow("conduct.report_as_guest")
-def report_post(token: str) -> Any:
+def report_post(token: str) -> ResponseReturnValue:
     """Submit a report of a contribution."""
     form = ReportForm()
     actor = get_actor_or_none()
@@ -133,7 +134,7 @@ def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
 
 @bp.route("/words/<token>/hide", methods=["GET", "POST"])
 @allow("conduct.hide")
-def hide(token: str) -> Any:
+def hide(token: str) -> ResponseReturnValue:
     """Hide a post at once, pending review."""
     form = HideForm()
     actor = get_actor()
@@ -141,7 +142,7 @@ def hide(token: str) -> Any:
     content = review_queries.get_contribution_text(*key)
     permit(actor, "conduct.hide", content.place_id, content.path)
 
-    def render_form(refused: Refused | None) -> Any:
+    def render_form(refused: Refused | None) -> ResponseReturnValue:
         review = review_queries.find_latest_review(*key)
         if review is not None and review.state in rules.HIDING:
             return redirect(url_for("conduct.review", token=review.token), 303)
@@ -172,7 +173,7 @@ def hide(token: str) -> Any:
 
 @bp.get("/words/reviews/<token>")
 @allow("conduct.read")
-def review(token: str) -> Any:
+def review(token: str) -> ResponseReturnValue:
     """Show a review's decisions and reasons; deciders also see the reports and the decision form."""
     return _render_review_page(review_queries.review(token))
 
@@ -306,7 +307,7 @@ def _handle_review_form(
     form: Any,
     action: Callable[[ModerationReview, datetime], object],
     within: TransactionFactory,
-) -> Any:
+) -> ResponseReturnValue:
     """Handle a form on the moderation review page: run `action` in the `within` transaction and redirect, or redisplay
     form `name` with errors.
     """
@@ -324,7 +325,7 @@ def _handle_review_form(
 
 @bp.post("/words/reviews/<token>/decide")
 @allow("conduct.decide")
-def decide(token: str) -> Any:
+def decide(token: str) -> ResponseReturnValue:
     """Submit the decision to hide or keep a reported contribution."""
     form = DecideForm()
 
@@ -339,7 +340,7 @@ def decide(token: str) -> Any:
 
 @bp.post("/words/reviews/<token>/appeal")
 @allow("conduct.appeal")
-def appeal(token: str) -> Any:
+def appeal(token: str) -> ResponseReturnValue:
     """Submit the author's appeal against hiding."""
     form = AppealForm()
     return _handle_review_form(
@@ -353,7 +354,7 @@ def appeal(token: str) -> Any:
 
 @bp.post("/words/reviews/<token>/decide-appeal")
 @allow("conduct.decide_appeal")
-def decide_appeal(token: str) -> Any:
+def decide_appeal(token: str) -> ResponseReturnValue:
     """Submit the decision on an appeal: restore the contribution or leave it hidden."""
     form = DecideAppealForm()
 
@@ -366,7 +367,7 @@ def decide_appeal(token: str) -> Any:
 
 @bp.post("/words/reviews/<token>/words")
 @allow("conduct.read_hidden")
-def read_hidden(token: str) -> Any:
+def read_hidden(token: str) -> ResponseReturnValue:
     """Show hidden text to an authorised reader, recording the viewing in the audit trail and the public count."""
     form = ReadForm()
     row = review_queries.review(token)
@@ -388,7 +389,7 @@ def read_hidden(token: str) -> Any:
 
 @bp.get("/c/<place>/words")
 @allow("conduct.read")
-def public(place: str) -> Any:
+def public(place: str) -> str:
     """Show a community's moderation statistics and the paginated list of hiding decisions."""
     community = place_queries.community(place)
     at = now()
@@ -408,7 +409,7 @@ def public(place: str) -> Any:
 
 @bp.get("/c/<place>/words.json")
 @allow("conduct.read")
-def public_json(place: str) -> Any:
+def public_json(place: str) -> ResponseReturnValue:
     """Return a community's moderation statistics as JSON."""
     community = place_queries.community(place)
     at = now()

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.viewpoints import actions, queries, rules
@@ -30,7 +31,7 @@ MOST_SKIPPED = 60
 
 @bp.get("/conversations/<code>/answer")
 @allow("conversation.answer")
-def answering(code: str) -> Any:
+def answering(code: str) -> str:
     """Show the next statement for the user to answer, or the one requested by number."""
     page = queries.load_survey_page(code)
     conversation = page.conversation
@@ -71,7 +72,7 @@ def _read_skipped_numbers() -> list[int]:
 
 @bp.post("/conversations/<code>/answer")
 @allow("conversation.answer")
-def answer(code: str) -> Any:
+def answer(code: str) -> ResponseReturnValue:
     """Save the user's answer to one statement and redirect to the next."""
     Form().validate()
     with begin_write() as at:
@@ -84,14 +85,14 @@ def answer(code: str) -> Any:
 
 @bp.get("/conversations/<code>/statements/new")
 @allow("conversation.say")
-def saying(code: str) -> Any:
+def saying(code: str) -> ResponseReturnValue:
     """Show the form for adding a statement to a survey."""
     return _render_statement_page(code, StatementForm())
 
 
 @bp.post("/conversations/<code>/statements/new")
 @allow("conversation.say")
-def say(code: str) -> Any:
+def say(code: str) -> ResponseReturnValue:
     """Add the submitted statement to a survey."""
     form = StatementForm()
 
@@ -139,7 +140,7 @@ def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> s
 
 @bp.get("/conversations/<code>/counter")
 @allow("conversation.answer_for")
-def counter(code: str) -> Any:
+def counter(code: str) -> ResponseReturnValue:
     """Show all of a survey's statements for a community worker assisting a resident.
 
     Earlier answers are not revealed.
@@ -149,7 +150,7 @@ def counter(code: str) -> Any:
 
 @bp.post("/conversations/<code>/counter")
 @allow("conversation.answer_for")
-def counter_post(code: str) -> Any:
+def counter_post(code: str) -> ResponseReturnValue:
     """Save the answers that a community worker entered for a resident."""
     form = CounterForm()
 

@@ -6,6 +6,7 @@ from datetime import datetime, time, timedelta
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -30,7 +31,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/c/<place>/conversations")
 @allow("viewpoint.read")
-def listing(place: str) -> Any:
+def listing(place: str) -> str:
     """Show a community's viewpoint surveys, newest first."""
     community = place_queries.place(place)
     rows = queries.of_place(community.id, paging.after_id(), paging.SIZE + 1)
@@ -45,14 +46,14 @@ def listing(place: str) -> Any:
 
 @bp.get("/c/<place>/conversations/new")
 @allow("conversation.open")
-def opening(place: str) -> Any:
+def opening(place: str) -> ResponseReturnValue:
     """Show the form for opening a viewpoint survey."""
     return _render_new_survey_form(place, ConversationForm())
 
 
 @bp.post("/c/<place>/conversations/new")
 @allow("conversation.open")
-def opening_post(place: str) -> Any:
+def opening_post(place: str) -> ResponseReturnValue:
     """Open a viewpoint survey from the submitted form and redirect to it."""
     form = ConversationForm()
     community = place_queries.place(place)
@@ -92,7 +93,7 @@ def _render_new_survey_form(place: str, form: ConversationForm, extra: Any = ())
 
 @bp.get("/conversations/<code>")
 @allow("viewpoint.read")
-def conversation(code: str) -> Any:
+def conversation(code: str) -> str:
     """Show a survey: its question, the user's progress and, once enough people have taken part, its result."""
     actor = get_actor_or_none()
     sheet = queries.load_survey_page(code)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -27,7 +28,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/notices/<code>/down")
 @allow("notice.tell_down")
-def down_form(code: str) -> Any:
+def down_form(code: str) -> ResponseReturnValue:
     """Show the form for reporting a posted notice as missing or damaged."""
     notice = queries.notice(code)
     return _render_damage_form(
@@ -37,7 +38,7 @@ def down_form(code: str) -> Any:
 
 @bp.post("/notices/<code>/down")
 @allow("notice.tell_down")
-def tell_down(code: str) -> Any:
+def tell_down(code: str) -> ResponseReturnValue:
     """Handle a report that a posted notice is missing or damaged."""
     notice = queries.notice(code)
     form = _fill_choices(DamageReportForm(), board_queries.list_posted_copies(notice.id))
@@ -54,7 +55,7 @@ def tell_down(code: str) -> Any:
 
 @bp.post("/notices/<code>/down/<int:nth>/<any(down, hangs):word>")
 @allow("notice.look_down")
-def look_down(code: str, nth: int, word: str) -> Any:
+def look_down(code: str, nth: int, word: str) -> ResponseReturnValue:
     """Record that a worker found the `nth` posted copy missing (`down`) or intact (`hangs`)."""
     with publish() as at:
         notice = queries.notice(code)

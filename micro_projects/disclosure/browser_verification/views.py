@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, jsonify, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.browser_verification import assets, queries
@@ -18,7 +17,7 @@ from micro_projects.web.i18n.locale import language
 
 @bp.get("/v/<log>/<int:index>")
 @allow("disclosure.read")
-def check(log: str, index: int) -> Any:
+def check(log: str, index: int) -> str:
     """Show the verification page for a log entry. It also renders for a missing entry, which the script reports."""
     row = page_queries.log(log)
     return render_template(
@@ -36,7 +35,7 @@ def check(log: str, index: int) -> Any:
 
 @bp.get("/disclosures/<log>/<int:index>/withheld.json")
 @allow("disclosure.read")
-def withheld(log: str, index: int) -> Any:
+def withheld(log: str, index: int) -> ResponseReturnValue:
     """Return JSON that maps each redacted content part of a log entry to the log entry recording its redaction, for
     clients to verify.
     """
@@ -47,7 +46,7 @@ def withheld(log: str, index: int) -> Any:
 
 @bp.get("/log/<log>/witnesses")
 @allow("disclosure.read")
-def witnesses(log: str) -> Any:
+def witnesses(log: str) -> ResponseReturnValue:
     """Return the registered witnesses' public keys as text. A careful verifier gets them from the witnesses."""
     page_queries.log(log)
     lines = "".join(f"{verifier.line}\n" for verifier in signing_queries.witness_keys())
@@ -65,7 +64,7 @@ def _add_cors_and_etag(response: Response) -> Response:
 
 @bp.get("/check.js")
 @allow("disclosure.read")
-def check_script() -> Any:
+def check_script() -> ResponseReturnValue:
     """Serve the JavaScript that verifies public log entries in the browser, identical to the copy inlined in
     `check.html`.
     """
@@ -77,7 +76,7 @@ def check_script() -> Any:
 
 @bp.get("/check.html")
 @allow("disclosure.read")
-def check_file() -> Any:
+def check_file() -> ResponseReturnValue:
     """Serve `check.html`, the standalone page for verifying public log entries, matching the hash shown on printed
     notices.
     """

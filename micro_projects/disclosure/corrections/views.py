@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from flask import g, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.actions import attach_file
@@ -52,14 +53,14 @@ class PendingCorrection(NamedTuple):
 
 @bp.get("/corrections/<code>")
 @allow("disclosure.read")
-def show_corrections(code: str) -> Any:
+def show_corrections(code: str) -> ResponseReturnValue:
     """Show a record's corrections and, to staff, what they can correct or confirm."""
     return _render_history(code, DecideCorrectionForm())
 
 
 @bp.route("/corrections/<code>/<kind>/<int:number>", methods=["GET", "POST"])
 @allow("correction.request")
-def correct_record(code: str, kind: str, number: int) -> Any:
+def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
     """Show the correction form, or make or request the correction after a preview."""
     records = queries.list_records(code)
     by = get_actor()
@@ -107,7 +108,7 @@ def correct_record(code: str, kind: str, number: int) -> Any:
 
 @bp.post("/corrections/<code>/<int:number>")
 @allow("correction.decide")
-def decide_correction(code: str, number: int) -> Any:
+def decide_correction(code: str, number: int) -> ResponseReturnValue:
     """Confirm a correction after a preview, or decline or withdraw it."""
     form = DecideCorrectionForm()
 

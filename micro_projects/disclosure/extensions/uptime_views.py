@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Any
 
 from flask import render_template
 
@@ -16,7 +15,7 @@ from micro_projects.web.context import now
 
 @bp.get("/uptime")
 @allow("uptime.read")
-def uptime() -> Any:
+def uptime() -> str:
     """Show the outages, the notice extensions and how uptime is measured."""
     total = uptime_queries.total()
     outages = uptime_queries.outages()

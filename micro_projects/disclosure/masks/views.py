@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.disclosure.blueprint import bp
@@ -22,14 +21,14 @@ from micro_projects.web.transactions import begin_form_write
 
 @bp.get("/redactions/copies/<cause>")
 @allow("redaction.request")
-def show_signed_copies(cause: str) -> Any:
+def show_signed_copies(cause: str) -> ResponseReturnValue:
     """List the log entries that still show hidden content."""
     return _render_page(cause, _build_form(cause))
 
 
 @bp.post("/redactions/copies/<cause>")
 @allow("redaction.request")
-def redact_signed_copies(cause: str) -> Any:
+def redact_signed_copies(cause: str) -> ResponseReturnValue:
     """Request the redaction of them all, or decide to leave them."""
     form = _build_form(cause)
     if "leave" in request.form:

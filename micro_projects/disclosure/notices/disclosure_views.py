@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
-from typing import Any
 
 from flask import Response, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.corrections import rules as correction_rules
@@ -27,7 +27,7 @@ __all__ = ["redaction_views"]  # imported to register the redaction routes
 
 @bp.get("/disclosures/<log>/<int:index>")
 @allow("disclosure.read")
-def disclosure(log: str, index: int) -> Any:
+def disclosure(log: str, index: int) -> str:
     """Show a log entry with its content, corrections, redactions and signature status."""
     leaf = page_queries.load_entry_page(log, index)
     parts = page_queries.parts(leaf.entry)
@@ -71,7 +71,7 @@ def disclosure(log: str, index: int) -> Any:
 
 @bp.get("/disclosures/<log>/<int:index>.json")
 @allow("disclosure.read")
-def disclosure_json(log: str, index: int) -> Any:
+def disclosure_json(log: str, index: int) -> ResponseReturnValue:
     """Return a log entry as JSON with its manifest and salted parts (docs/reference/log-format.md)."""
     leaf = page_queries.load_entry_page(log, index)
     body = entry_json.serialise_entry(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
@@ -80,7 +80,7 @@ def disclosure_json(log: str, index: int) -> Any:
 
 @bp.get("/disclosures/<log>/batch/<int:number>.jsonl")
 @allow("disclosure.read")
-def batch(log: str, number: int) -> Any:
+def batch(log: str, number: int) -> ResponseReturnValue:
     """Return batch `number` of a log, up to 256 entries, as JSON Lines; 404 if the batch is empty."""
     row = page_queries.log(log)
     size = entry_json.batch_size(row, number)
@@ -93,7 +93,7 @@ def batch(log: str, number: int) -> Any:
 
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")
 @allow("disclosure.read")
-def part(log: str, index: int, name: str) -> Any:
+def part(log: str, index: int, name: str) -> ResponseReturnValue:
     """Download the exact bytes of one part of a log entry; 404 if it is missing or redacted."""
     content_part = page_queries.parts(page_queries.load_entry_page(log, index).entry).get(name)
     require(content_part is not None and content_part.body is not None, rules.NO_ENTRY)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 from unicodedata import normalize
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure import task_queries
 from micro_projects.disclosure.blueprint import bp
@@ -28,14 +28,14 @@ SHOWN = 100
 
 @bp.get("/lots/<code>")
 @allow("lot.read")
-def lot(code: str) -> Any:
+def lot(code: str) -> ResponseReturnValue:
     """Show a random draw's page."""
     return _render_draw_page(code, EnterNumber())
 
 
 @bp.post("/lots/<code>/number")
 @allow("lot.enter_number")
-def enter_number(code: str) -> Any:
+def enter_number(code: str) -> ResponseReturnValue:
     """Handle one of the two independent entries of a draw's public number."""
     form = EnterNumber()
     draw = page_queries.load_draw_page(code).lot

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from datetime import datetime
-from typing import Any
 
 from flask import current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.blueprint import bp
@@ -35,7 +35,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/objections")
 @allow("objection.read")
-def objections_of_place(place: str) -> Any:
+def objections_of_place(place: str) -> str:
     """Show an area's paginated list of objections, with a count per state."""
     area = place_queries.place(place)
     rows = queries.listed(area.path, paging.after_id(), paging.SIZE + 1)
@@ -52,14 +52,14 @@ def objections_of_place(place: str) -> Any:
 
 @bp.get("/objections/<code>/together")
 @allow("objection.decide")
-def together(code: str) -> Any:
+def together(code: str) -> ResponseReturnValue:
     """Show the handler's undecided objections to one notice, to be handled together or separately."""
     return _render_bulk_page(code, DecisionForm())
 
 
 @bp.post("/objections/<code>/together/acknowledge")
 @allow("objection.acknowledge")
-def acknowledge_together(code: str) -> Any:
+def acknowledge_together(code: str) -> ResponseReturnValue:
     """Acknowledge the selected objections."""
     return _apply_to_selected(
         code,
@@ -71,7 +71,7 @@ def acknowledge_together(code: str) -> Any:
 
 @bp.post("/objections/<code>/together")
 @allow("objection.decide")
-def decide_together(code: str) -> Any:
+def decide_together(code: str) -> ResponseReturnValue:
     """Decide the selected objections with one reply, after a preview of what will be published."""
     form = DecisionForm()
     form.outcome.choices = outcomes(queries.find(code).notice.kind)
@@ -92,7 +92,7 @@ def _apply_to_selected(
     form: DecisionForm,
     within: Callable[[], AbstractContextManager[datetime]],
     action: Callable[[list[Objection], datetime], None],
-) -> Any:
+) -> ResponseReturnValue:
     """Apply `action` to the ticked objections in the transaction `within`, then redirect or show the error."""
     selected_codes = set(request.form.getlist("chosen"))
     waiting = {related.objection.code for related in queries.list_related(queries.find(code).objection)}
@@ -148,7 +148,7 @@ def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = N
 
 @bp.get("/objections/<code>/slip")
 @allow("objection.withdraw")
-def slip(code: str) -> Any:
+def slip(code: str) -> str:
     """Show a printable receipt for an objection to the objector, or to a worker assisting them."""
     case = queries.find(code)
     by = get_actor()

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -50,7 +51,7 @@ ONLY_ONE = 3
 
 @bp.get("/notices/<code>/object")
 @allow("objection.file")
-def object_form(code: str) -> Any:
+def object_form(code: str) -> ResponseReturnValue:
     """Show the form for objecting to a notice."""
     notice = queries.notice(code)
     form = ObjectionForm()
@@ -62,7 +63,7 @@ def object_form(code: str) -> Any:
 
 @bp.post("/notices/<code>/object")
 @allow("objection.file")
-def object_post(code: str) -> Any:
+def object_post(code: str) -> ResponseReturnValue:
     """File an objection from the submitted form."""
     notice = queries.notice(code)
     form = offer_subjects(ObjectionForm(), notice)
@@ -76,7 +77,7 @@ def object_post(code: str) -> Any:
 
 @bp.get("/notices/<code>/enter")
 @allow("objection.enter")
-def enter_form(code: str) -> Any:
+def enter_form(code: str) -> ResponseReturnValue:
     """Show the worker's form for an objection made at the service counter or by letter."""
     resident = helped(request.args.get("resident"))
     form = AssistedObjectionForm(
@@ -87,7 +88,7 @@ def enter_form(code: str) -> Any:
 
 @bp.post("/notices/<code>/enter")
 @allow("objection.enter")
-def enter_post(code: str) -> Any:
+def enter_post(code: str) -> ResponseReturnValue:
     """Record an objection that a worker enters on someone's behalf."""
     notice = queries.notice(code)
     form = offer_subjects(AssistedObjectionForm(), notice)
@@ -181,12 +182,12 @@ def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused
 
 @bp.get("/objections/<code>")
 @allow("objection.read")
-def objection(code: str) -> Any:
+def objection(code: str) -> ResponseReturnValue:
     """Show an objection's status, its replies and the actions available to the viewer."""
     return _render_objection_page(objection_queries.find(code))
 
 
-def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any:
+def _render_objection_page(case: Case, status: int = 200, **context: Any) -> ResponseReturnValue:
     """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
     objection_row = case.objection
     by = get_actor_or_none()
@@ -264,7 +265,7 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
     return choices
 
 
-def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
+def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -> ResponseReturnValue:
     """Apply `step` to an objection in a write transaction and redirect to its page.
 
     Raises `Refused` if it was appealed since the form was loaded.
@@ -278,7 +279,7 @@ def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -
 
 @bp.post("/objections/<code>/acknowledge")
 @allow("objection.acknowledge")
-def acknowledge(code: str) -> Any:
+def acknowledge(code: str) -> ResponseReturnValue:
     """Acknowledge an objection as its handler."""
     return _apply_step(code, decision_actions.acknowledge)
 
@@ -286,7 +287,7 @@ def acknowledge(code: str) -> Any:
 @bp.post("/objections/<code>/withdraw")
 @allow("objection.withdraw")
 @ask_first(N_("撤回以后，这件异议不再办理，也不能恢复。"))
-def withdraw(code: str) -> Any:
+def withdraw(code: str) -> ResponseReturnValue:
     """Withdraw an objection for the objector."""
     return _apply_step(code, actions.withdraw)
 
@@ -294,14 +295,14 @@ def withdraw(code: str) -> Any:
 @bp.post("/objections/<code>/accept")
 @allow("objection.accept")
 @ask_first(N_("接受答复以后，就不能再申请复核。"))
-def accept(code: str) -> Any:
+def accept(code: str) -> ResponseReturnValue:
     """Record that the objector accepts the rejection of their objection."""
     return _apply_step(code, actions.accept)
 
 
 @bp.post("/objections/<code>/renew")
 @allow("objection.file")
-def renew_objection(code: str) -> Any:
+def renew_objection(code: str) -> ResponseReturnValue:
     """File again the user's objection, which a worker ended for them."""
     case = objection_queries.find(code)
     with begin_form_write() as at:
@@ -311,14 +312,14 @@ def renew_objection(code: str) -> Any:
 
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
-def decide(code: str) -> Any:
+def decide(code: str) -> ResponseReturnValue:
     """Decide an objection, after a preview of the reply and consequences that will be published."""
     return _handle_decision_form(code, decision_actions.decide, publish)
 
 
 @bp.post("/objections/<code>/vote")
 @allow("objection.vote")
-def vote(code: str) -> Any:
+def vote(code: str) -> ResponseReturnValue:
     """Record a panel member's vote. There is no preview, because it would reveal how the others voted."""
     return _handle_decision_form(code, decision_actions.vote, begin_write)
 
@@ -327,7 +328,7 @@ def _handle_decision_form(
     code: str,
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
-) -> Any:
+) -> ResponseReturnValue:
     """Handle an objection's decision form by passing its outcome and reply to `step` in the transaction `within`;
     redirect to the objection or show the errors.
     """
@@ -355,7 +356,7 @@ def _handle_decision_form(
 
 @bp.post("/objections/<code>/appeal")
 @allow("objection.appeal")
-def appeal(code: str) -> Any:
+def appeal(code: str) -> ResponseReturnValue:
     """Appeal a rejected objection to the next level."""
     case = objection_queries.find(code)
     form = Appeal()
@@ -379,7 +380,7 @@ def appeal(code: str) -> Any:
 
 @bp.post("/objections/<code>/identity")
 @allow("objection.reveal")
-def identity(code: str) -> Any:
+def identity(code: str) -> ResponseReturnValue:
     """Show the objector's name and phone number to the handler and record that in the audit trail."""
     case = objection_queries.find(code)
     with begin_write() as at:

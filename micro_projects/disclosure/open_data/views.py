@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.open_data import archive_response, cache, pages, responses
@@ -32,7 +31,7 @@ FILES = (
 
 @bp.get("/open-data")
 @allow("open_data.read")
-def index() -> Any:
+def index() -> str:
     """List the communities and years that have open data; `?place=` selects one community."""
     only = place_queries.community(request.args["place"]) if request.args.get("place") else None
     return render_template("disclosure/open_data/index.html", **pages.index(only))
@@ -40,7 +39,7 @@ def index() -> Any:
 
 @bp.get("/open-data/<place>/<cycle:year>")
 @allow("open_data.read")
-def cycle(place: str, year: Slug) -> Any:
+def cycle(place: str, year: Slug) -> str:
     """Show a cycle's data files with their descriptions, sizes and licence."""
     return render_template(
         "disclosure/open_data/cycle.html", **pages.cycle(place_queries.community(place), year)
@@ -49,14 +48,14 @@ def cycle(place: str, year: Slug) -> Any:
 
 @bp.get("/open-data/<place>/<cycle:year>/<name>")
 @allow("open_data.read")
-def file(place: str, year: Slug, name: str) -> Any:
+def file(place: str, year: Slug, name: str) -> ResponseReturnValue:
     """Serve one of a cycle's data files."""
     return _serve_file(place, year, name)
 
 
 @bp.get("/open-data/<place>/<cycle:year>/rounds/<name>")
 @allow("open_data.read")
-def round_file(place: str, year: Slug, name: str) -> Any:
+def round_file(place: str, year: Slug, name: str) -> ResponseReturnValue:
     """Serve a voting round's anonymous ballots or result file, once published with the result notice (D3)."""
     return _serve_file(place, year, f"rounds/{name}")
 
@@ -70,7 +69,7 @@ def _serve_file(place: str, year: Slug, name: str) -> Response:
 
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
-def firms(ending: str) -> Any:
+def firms(ending: str) -> ResponseReturnValue:
     """Serve the district-wide table of payments per contractor and year."""
     data_file = cache.contractor_payments(require_found(place_queries.district(), NO_FILE), ending)
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
@@ -79,14 +78,14 @@ def firms(ending: str) -> Any:
 @bp.get("/open-data/district.zip", defaults={"words": False})
 @bp.get("/open-data/district.zh.zip", defaults={"words": True})
 @allow("open_data.read")
-def district(words: bool) -> Any:
+def district(words: bool) -> ResponseReturnValue:
     """Stream a ZIP archive of all communities and years. `words` selects Chinese headings."""
     return archive_response.stream_archive(require_found(place_queries.district(), NO_FILE), words)
 
 
 @bp.get("/open-data/catalog.jsonld")
 @allow("open_data.read")
-def catalog() -> Any:
+def catalog() -> ResponseReturnValue:
     """Serve the district's DCAT catalogue for open data portals to harvest."""
     data_file = cache.catalog()
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
@@ -94,14 +93,14 @@ def catalog() -> Any:
 
 @bp.get("/open-data/dictionary")
 @allow("open_data.read")
-def dictionary() -> Any:
+def dictionary() -> str:
     """Show the data dictionary, which describes every column."""
     return render_template("disclosure/open_data/dictionary.html", tables=TABLES.values(), licence=LICENCE)
 
 
 @bp.get("/open-data/dictionary.<ending>")
 @allow("open_data.read")
-def dictionary_as(ending: str) -> Any:
+def dictionary_as(ending: str) -> ResponseReturnValue:
     """Serve the data dictionary as CSV or JSON."""
     data_file = cache.dictionary(ending)
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
 from urllib.parse import urlsplit
 
 from flask import Response, current_app, redirect, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.log import queries
@@ -24,28 +24,28 @@ from micro_projects.web.pdf.render import typeset
 
 @bp.get("/notices/<code>.pdf")
 @allow("notice.read")
-def sheet(code: str) -> Any:
+def sheet(code: str) -> ResponseReturnValue:
     """Serve a notice's A4 PDF for the notice board."""
     return _serve_notice_pdf(code, "a4", code)
 
 
 @bp.get("/notices/<code>/poster.pdf")
 @allow("notice.read")
-def poster(code: str) -> Any:
+def poster(code: str) -> ResponseReturnValue:
     """Serve a notice's A3 poster PDF."""
     return _serve_notice_pdf(code, "a3", f"{code}-A3")
 
 
 @bp.get("/notices/<code>/large.pdf")
 @allow("notice.read")
-def large(code: str) -> Any:
+def large(code: str) -> ResponseReturnValue:
     """Serve a notice's large-print PDF."""
     return _serve_notice_pdf(code, "large", f"{code}-large")
 
 
 @bp.get("/notices/<code>/print")
 @allow("notice.read")
-def sheet_before(code: str) -> Any:
+def sheet_before(code: str) -> ResponseReturnValue:
     """Redirect the former print page URL to the notice's PDF."""
     return redirect(url_for("notices.sheet", code=code), 301)
 
@@ -74,7 +74,7 @@ def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
 
 @bp.get("/disclosures/<log>/<int:index>.pdf")
 @allow("disclosure.read")
-def disclosure_pdf(log: str, index: int) -> Any:
+def disclosure_pdf(log: str, index: int) -> ResponseReturnValue:
     """Generate a log entry's PDF. It cites the first checkpoint covering the entry, so the bytes are reproducible."""
     entry_page = page_queries.load_entry_page(log, index)
     head = printout_queries.first_head(entry_page.log.id, index)

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -37,7 +38,7 @@ EXCERPT = 60
 
 @bp.get("/redactions")
 @allow("redaction.read")
-def redactions() -> Any:
+def redactions() -> str:
     """Show the public list of confirmed redactions, newest first."""
     before = paging.after_id() if paging.after() else None
     page = paging.page(queries.listed(before, paging.SIZE + 1), lambda case: case.redaction.id)
@@ -48,7 +49,7 @@ def redactions() -> Any:
 
 @bp.get("/redactions/<code>")
 @allow("redaction.read")
-def redaction(code: str) -> Any:
+def redaction(code: str) -> ResponseReturnValue:
     """Show a redaction: what it covers, its ground, the two authorities and the appeal deadline."""
     return _render_redaction_page(code)
 
@@ -133,7 +134,7 @@ def may_withhold_file(file: File) -> bool:
 
 @bp.get("/files/<token>/withhold")
 @allow("redaction.request")
-def withhold_file(token: str) -> Any:
+def withhold_file(token: str) -> ResponseReturnValue:
     """Redirect from a file to the redaction form of its nearest log entry, with the file selected."""
     file = file_queries.openable(token, get_actor())
     require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
@@ -143,14 +144,14 @@ def withhold_file(token: str) -> Any:
 
 @bp.get("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
-def withhold_form(log: str, index: int) -> Any:
+def withhold_form(log: str, index: int) -> ResponseReturnValue:
     """Show the redaction request form for a log entry. `?part=` preselects parts."""
     return _render_request_form(log, index, RequestRedaction(parts=request.args.getlist("part")))
 
 
 @bp.post("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
-def withhold(log: str, index: int) -> Any:
+def withhold(log: str, index: int) -> ResponseReturnValue:
     """Create a redaction request from the submitted form."""
     entry, log_row = queries.entry(log, index)
     form = _fill_part_choices(RequestRedaction(), entry)
@@ -215,7 +216,7 @@ def _load_redaction(code: str) -> Redaction:
 
 @bp.post("/redactions/<code>/confirm")
 @allow("redaction.confirm")
-def confirm_redaction(code: str) -> Any:
+def confirm_redaction(code: str) -> ResponseReturnValue:
     """Confirm a redaction request for the second authority."""
     with begin_form_write() as at:
         case = queries.case(code)
@@ -226,7 +227,7 @@ def confirm_redaction(code: str) -> Any:
 @bp.post("/redactions/<code>/decline")
 @allow("redaction.decline")
 @ask_first(DECLINE_IS_FINAL)
-def decline_redaction(code: str) -> Any:
+def decline_redaction(code: str) -> ResponseReturnValue:
     """Decline a redaction request, leaving the content public."""
     with begin_form_write() as at:
         actions.decline(get_actor(), _load_redaction(code), at)
@@ -235,7 +236,7 @@ def decline_redaction(code: str) -> Any:
 
 @bp.post("/redactions/<code>/appeal")
 @allow("redaction.appeal")
-def appeal_redaction(code: str) -> Any:
+def appeal_redaction(code: str) -> ResponseReturnValue:
     """File an appeal against a redaction."""
     form = AppealRedaction()
     return handle_form(
@@ -248,7 +249,7 @@ def appeal_redaction(code: str) -> Any:
 
 @bp.post("/redactions/<code>/reveal")
 @allow("redaction.reveal")
-def reveal_redaction(code: str) -> Any:
+def reveal_redaction(code: str) -> ResponseReturnValue:
     """Show a redaction's sealed content to an officer deciding an appeal."""
     with begin_write() as at:
         actions.reveal(get_actor(), _load_redaction(code), at)
@@ -257,7 +258,7 @@ def reveal_redaction(code: str) -> Any:
 
 @bp.post("/redactions/<code>/decide")
 @allow("redaction.decide_appeal")
-def decide_redaction(code: str) -> Any:
+def decide_redaction(code: str) -> ResponseReturnValue:
     """Decide the open appeals against a redaction."""
     form = DecideRedaction()
 

@@ -7,6 +7,7 @@ from hashlib import sha256
 from typing import Any
 
 from flask import Response, jsonify, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.log import rules
@@ -30,7 +31,7 @@ MOST_SENT = 16 * 1024
 
 @bp.get("/log/<log>/checkpoint")
 @allow("disclosure.read")
-def checkpoint(log: str) -> Any:
+def checkpoint(log: str) -> ResponseReturnValue:
     """Serve the newest checkpoint, or the one at `?size=`, with its witness cosignatures."""
     row = queries.signed(log)
     head = _get_requested_checkpoint(row)
@@ -41,7 +42,7 @@ def checkpoint(log: str) -> Any:
 @bp.post("/log/<log>/cosignatures")
 @allow("log.cosign")
 @skip_form_parsing
-def cosign(log: str) -> Any:
+def cosign(log: str) -> ResponseReturnValue:
     """Accept witness cosignature lines for the newest checkpoint or the one at `?size=`; respond with the new
     count.
     """
@@ -62,7 +63,7 @@ bp.record_once(lambda setup: setup.app.extensions["csrf"].exempt(f"{__name__}.{c
 
 @bp.get("/log/<log>/key")
 @allow("disclosure.read")
-def key(log: str) -> Any:
+def key(log: str) -> ResponseReturnValue:
     """Serve the public key lines that signed the newest checkpoint, or the one at `?size=`."""
     row = queries.signed(log)
     keys = queries.keys_valid_at(queries.keys(row.log.id), _get_requested_checkpoint(row).size)
@@ -72,7 +73,7 @@ def key(log: str) -> Any:
 
 @bp.get("/log/<log>/handovers")
 @allow("disclosure.read")
-def handovers(log: str) -> Any:
+def handovers(log: str) -> ResponseReturnValue:
     """Serve the proofs of the log's key rotations as JSON."""
     row = queries.signed(log)
     body = key_rotation_proofs.serialise(key_rotation_proofs.within(row.log, row.size))
@@ -89,7 +90,7 @@ def _get_requested_checkpoint(row: queries.SignedLog) -> LogCheckpoint:
 
 @bp.get("/log/<log>/tile/<path:where>")
 @allow("disclosure.read")
-def tile(log: str, where: str) -> Any:
+def tile(log: str, where: str) -> ResponseReturnValue:
     """Serve a full or partial hash tile or entry bundle; 404 beyond the signed size."""
     row = queries.signed(log)
     try:
@@ -102,7 +103,7 @@ def tile(log: str, where: str) -> Any:
 
 @bp.get("/log/<log>/proof/inclusion")
 @allow("disclosure.read")
-def inclusion(log: str) -> Any:
+def inclusion(log: str) -> ResponseReturnValue:
     """Serve an inclusion proof (RFC 9162 §2.1.3) for `?index=`, as hex hashes with the nearest sibling first."""
     row = queries.signed(log)
     index = _get_int_param("index")
@@ -119,7 +120,7 @@ def inclusion(log: str) -> Any:
 
 @bp.get("/log/<log>/proof/consistency")
 @allow("disclosure.read")
-def consistency(log: str) -> Any:
+def consistency(log: str) -> ResponseReturnValue:
     """Serve a consistency proof (RFC 9162 §2.1.4) between the log sizes `?from=` and `?to=`."""
     row = queries.signed(log)
     old = _get_int_param("from")

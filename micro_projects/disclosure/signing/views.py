@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from flask import Response, jsonify, render_template, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -32,7 +33,7 @@ WHY_NOT = {
 
 @bp.get("/log")
 @allow("disclosure.read")
-def logs() -> Any:
+def logs() -> ResponseReturnValue:
     """List all logs, as HTML or JSON according to the Accept header."""
     all_logs = queries.all_signed()
     if "text/html" in request.headers.get("Accept", ""):
@@ -62,7 +63,7 @@ def _summarise_log(signed_log: SignedLog, all_logs: Sequence[SignedLog]) -> dict
 
 @bp.get("/log/<log>")
 @allow("disclosure.read")
-def one_log(log: str) -> Any:
+def one_log(log: str) -> str:
     """Show a log's latest checkpoint, keys, witnesses and unsigned entries."""
     row = queries.signed(log)
     all_logs = queries.all_signed()
@@ -84,7 +85,7 @@ def one_log(log: str) -> Any:
 
 @bp.get("/log/<log>/entries")
 @allow("disclosure.read")
-def log_entries(log: str) -> Any:
+def log_entries(log: str) -> str:
     """Show a log's entries, newest first, optionally filtered by kind and community."""
     row = page_queries.log(log)
     communities = place_queries.communities()

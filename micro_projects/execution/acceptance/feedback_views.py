@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.deliberation.moderation import queries as moderation_queries
@@ -26,7 +26,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.post("/projects/<code>/impressions")
 @allow("project.say_impression")
-def say_impression(code: str) -> Any:
+def say_impression(code: str) -> ResponseReturnValue:
     """Handle the submission of a resident's feedback on the finished work."""
     project = queries.project(code)
     form = ImpressionForm()
@@ -51,7 +51,7 @@ def say_impression(code: str) -> Any:
 
 @bp.route("/projects/<code>/impressions/<token>/answer", methods=["GET", "POST"])
 @allow("project.answer_impression")
-def answer_impression(code: str, token: str) -> Any:
+def answer_impression(code: str, token: str) -> ResponseReturnValue:
     """Show and handle the form for replying to feedback that reports a fault."""
     project = queries.project(code)
     form = AnswerForm()

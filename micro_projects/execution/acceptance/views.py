@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -53,7 +54,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.get("/projects/<code>/acceptance")
 @allow("project.read")
-def acceptance(code: str) -> Any:
+def acceptance(code: str) -> ResponseReturnValue:
     """Show a project's public acceptance page: checklists, rectifications and residents' feedback."""
     return acceptance_page(code, ImpressionForm())
 
@@ -89,7 +90,7 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
 
 @bp.route("/projects/<code>/acceptance/request", methods=["GET", "POST"])
 @allow("project.request_acceptance")
-def request_acceptance(code: str) -> Any:
+def request_acceptance(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's form for requesting acceptance."""
     project = queries.project(code)
     form: Any = (
@@ -131,7 +132,7 @@ def _require_latest_acceptance(project: Project) -> Acceptance:
 
 @bp.route("/projects/<code>/acceptance/cosign", methods=["GET", "POST"])
 @allow("project.cosign")
-def cosign(code: str) -> Any:
+def cosign(code: str) -> ResponseReturnValue:
     """Show and handle the supervisor's checklist form.
 
     Passed items are saved together; a failed item redirects to its own form for the description and photo.
@@ -179,7 +180,7 @@ def cosign(code: str) -> Any:
 
 @bp.route("/projects/<code>/acceptance/items/<int:number>/fail", methods=["GET", "POST"])
 @allow("project.cosign")
-def fail_item(code: str, number: int) -> Any:
+def fail_item(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the supervisor's form for failing one checklist item."""
     project = queries.project(code)
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
@@ -206,7 +207,7 @@ def _read_fault(project: Project, form: Any, at: Any) -> Fault:
 
 @bp.route("/projects/<code>/acceptance/items/<int:number>/again", methods=["GET", "POST"])
 @allow("project.cosign")
-def look_again(code: str, number: int) -> Any:
+def look_again(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the supervisor's form for reinspecting a rectified item."""
     project = queries.project(code)
     form = ReinspectionForm()
@@ -241,7 +242,7 @@ def look_again(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/acceptance/items/<int:number>/mend", methods=["GET", "POST"])
 @allow("project.mend_item")
-def mend_item(code: str, number: int) -> Any:
+def mend_item(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the contractor's form for reporting an item as rectified."""
     project = queries.project(code)
     parties.require_contractor(get_actor(), project)
@@ -271,7 +272,7 @@ def mend_item(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/acceptance/accept", methods=["GET", "POST"])
 @allow("project.accept")
-def accept(code: str) -> Any:
+def accept(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for confirming acceptance and recording the handover."""
     project = queries.project(code)
     today = now().astimezone(ZONE).date()
@@ -324,7 +325,7 @@ def accept(code: str) -> Any:
 
 @bp.route("/projects/<code>/acceptance/reject", methods=["GET", "POST"])
 @allow("project.accept")
-def reject(code: str) -> Any:
+def reject(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for failing an item and ordering rectification."""
     project = queries.project(code)
     form = RejectForm()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.inbox import offline_residents
@@ -37,7 +37,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/projects/<code>/activities/new", methods=["GET", "POST"])
 @allow("project.schedule_activity")
-def schedule_activity(code: str) -> Any:
+def schedule_activity(code: str) -> ResponseReturnValue:
     """Show and handle the form for a new activity, prefilled from the last one."""
     project = project_queries.project(code)
     actions.require_organiser(get_actor(), project)
@@ -64,7 +64,7 @@ def schedule_activity(code: str) -> Any:
 
 @bp.route("/projects/<code>/activities/<int:number>/edit", methods=["GET", "POST"])
 @allow("project.schedule_activity")
-def change_activity(code: str, number: int) -> Any:
+def change_activity(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form that corrects, postpones or puts back an activity."""
     activity = _get_activity(code, number)
     actions.require_organiser(get_actor(), activity.project)
@@ -92,7 +92,7 @@ def change_activity(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/activities/<int:number>/cancel", methods=["GET", "POST"])
 @allow("project.schedule_activity")
-def cancel_activity(code: str, number: int) -> Any:
+def cancel_activity(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form that cancels an activity."""
     activity = _get_activity(code, number)
     form = forms.CancelForm()
@@ -113,7 +113,7 @@ def cancel_activity(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/activities/<int:number>/attendance", methods=["GET", "POST"])
 @allow("project.take_attendance")
-def take_attendance(code: str, number: int) -> Any:
+def take_attendance(code: str, number: int) -> ResponseReturnValue:
     """Show the list, which prints as a sign-in sheet, and save its ticks."""
     activity = _get_activity(code, number)
     by = get_actor()
@@ -160,7 +160,7 @@ def take_attendance(code: str, number: int) -> Any:
 @bp.post("/projects/<code>/activities/<int:number>/remove")
 @allow("project.remove_participant")
 @ask_first(N_("这位居民的报名会取消，名额可能马上被别人报走。"))
-def remove_participant(code: str, number: int) -> Any:
+def remove_participant(code: str, number: int) -> ResponseReturnValue:
     """Take somebody off an activity's list."""
     activity = _get_activity(code, number)
     with begin_write() as at:

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.roll.assisted_resident import helped, require_assisted_resident
@@ -60,7 +61,7 @@ def show_activity(code: str, number: int) -> str:
 
 @bp.post("/projects/<code>/activities/<int:number>/<any(join,leave,arrive,satisfied,dissatisfied):response>")
 @allow("project.join_activity")
-def respond_to_activity(code: str, number: int, response: str) -> Any:
+def respond_to_activity(code: str, number: int, response: str) -> ResponseReturnValue:
     """Sign up, cancel, check in or rate, with one button."""
     project = project_queries.project(code)
     entry_code = request.form.get("resident") or None

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -27,7 +28,7 @@ def get_permitted_place(code: str, name: str) -> Place:
 
 def handle_bank_form(
     template: str, form: Form, do: Callable[[datetime], Any], then: Callable[[], str], **context: Any
-) -> Any:
+) -> ResponseReturnValue:
     """Render the form or, on a valid POST, run `do` in a write transaction and redirect (303) to the URL `then()`
     returns.
     """

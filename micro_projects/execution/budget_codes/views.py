@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -27,7 +27,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.route("/c/<place>/<cycle:year>/money/codes", methods=["GET", "POST"])
 @bp.route("/c/<place>/<cycle:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
-def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
+def classify_grant(place: str, year: Slug, number: int | None = None) -> ResponseReturnValue:
     """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -56,7 +56,7 @@ def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
-def classify_payment(code: str, number: int) -> Any:
+def classify_payment(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the budget code form for one payment."""
     project = project_queries.project(code)
     request = project_queries.payment(project.id, number)

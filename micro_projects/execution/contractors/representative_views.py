@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.execution.blueprint import bp
@@ -27,7 +26,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
 @allow("project.read_speaker")
-def speaker(credit_code: str) -> Any:
+def speaker(credit_code: str) -> ResponseReturnValue:
     """Show a contractor's representative and any pending change, and handle an officer's proposal."""
     contractor = award_queries.contractor(credit_code)
     form = RepresentativeForm()
@@ -85,7 +84,7 @@ def _explain_code_obstacle(contractor: Contractor) -> list[str]:
 
 @bp.post("/contractors/<credit_code>/speaker/confirm")
 @allow("project.confirm_speaker")
-def confirm_speaker(credit_code: str) -> Any:
+def confirm_speaker(credit_code: str) -> ResponseReturnValue:
     """Confirm the pending change of a contractor's representative and redirect back."""
     with publish() as at:
         representative_actions.confirm(
@@ -97,7 +96,7 @@ def confirm_speaker(credit_code: str) -> Any:
 @bp.post("/contractors/<credit_code>/speaker/decline")
 @allow("project.decline_speaker")
 @ask_first(DECLINE_IS_FINAL)
-def decline_speaker(credit_code: str) -> Any:
+def decline_speaker(credit_code: str) -> ResponseReturnValue:
     """Reject the pending change of a contractor's representative and redirect back."""
     with begin_write() as at:
         representative_actions.decline(

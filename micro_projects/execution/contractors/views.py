@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors import actions, performance_records, queries, rules
@@ -22,7 +21,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.route("/contractor", methods=["GET", "POST"])
 @allow("project.register_contractor")
-def register_contractor() -> Any:
+def register_contractor() -> ResponseReturnValue:
     """Show and handle the form in which a contractor registers or updates its company."""
     company = award_queries.contractor_of(get_actor().id)
     form = RegisterContractor(data=queries.registration_data(company) if company else None)
@@ -38,7 +37,7 @@ def register_contractor() -> Any:
 
 @bp.get("/contractors")
 @allow("project.read")
-def contractors() -> Any:
+def contractors() -> str:
     """List contractors with their performance records, searchable by name or credit code."""
     search = text.clean_line(request.args.get("q", ""))[:80]
     page = paging.page(
@@ -60,7 +59,7 @@ def contractors() -> Any:
 
 @bp.get("/contractors/<credit_code>")
 @allow("project.read")
-def contractor(credit_code: str) -> Any:
+def contractor(credit_code: str) -> str:
     """Show a contractor's public page: performance record, suspensions and contracts."""
     company = award_queries.contractor(credit_code)
     rows = page_queries.of_contractor(company.id, paging.after_id(), paging.SIZE + 1)

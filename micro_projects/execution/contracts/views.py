@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Any
 
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
@@ -33,7 +33,7 @@ FARTHEST = timedelta(days=5 * 366)
 
 @bp.route("/projects/<code>/contract", methods=["GET", "POST"])
 @allow("project.contract")
-def contract(code: str) -> Any:
+def contract(code: str) -> ResponseReturnValue:
     """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
     basis = contract_queries.basis(project)
@@ -78,7 +78,7 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
 
 @bp.post("/projects/<code>/contract/text")
 @allow("project.contract")
-def contract_text(code: str) -> Any:
+def contract_text(code: str) -> ResponseReturnValue:
     """Return the submitted contract form as a draft PDF for signing; nothing is stored."""
     project = queries.project(code)
     require(may(get_actor(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
@@ -99,7 +99,7 @@ def contract_text(code: str) -> Any:
 
 @bp.route("/projects/<code>/start", methods=["GET", "POST"])
 @allow("project.start")
-def start(code: str) -> Any:
+def start(code: str) -> ResponseReturnValue:
     """Show and handle the form for recording that work has started."""
     project = queries.project(code)
     form = Confirm()
@@ -117,7 +117,7 @@ def start(code: str) -> Any:
 
 @bp.route("/projects/<code>/suspend", methods=["GET", "POST"])
 @allow("project.suspend")
-def suspend(code: str) -> Any:
+def suspend(code: str) -> ResponseReturnValue:
     """Show and handle the form for pausing the work."""
     project = queries.project(code)
     form = Suspend()
@@ -137,7 +137,7 @@ def suspend(code: str) -> Any:
 
 @bp.route("/projects/<code>/resume", methods=["GET", "POST"])
 @allow("project.resume")
-def resume(code: str) -> Any:
+def resume(code: str) -> ResponseReturnValue:
     """Show and handle the form for resuming paused work."""
     project = queries.project(code)
     form = Reason()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -28,7 +28,7 @@ def _describe_debt(debt: rules.Debt) -> str:
 
 @bp.route("/projects/<code>/write-off", methods=["GET", "POST"])
 @allow("project.propose_write_off")
-def propose_write_off(code: str) -> Any:
+def propose_write_off(code: str) -> ResponseReturnValue:
     """Show and handle finance's proposal to write a debt off."""
     project = project_queries.project(code)
     require_project_permission(project, "project.propose_write_off")
@@ -51,7 +51,7 @@ def propose_write_off(code: str) -> Any:
 
 @bp.route("/projects/<code>/write-off/decision", methods=["GET", "POST"])
 @allow("project.confirm_write_off")
-def decide_write_off(code: str) -> Any:
+def decide_write_off(code: str) -> ResponseReturnValue:
     """Show and handle the decision on a project's first pending write-off."""
     project = project_queries.project(code)
     form = WriteOffDecisionForm()

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.rules import READERS
@@ -29,7 +30,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 
 @bp.route("/projects/<code>/external-award", methods=["GET", "POST"])
 @allow("project.award")
-def record_external_award(code: str) -> Any:
+def record_external_award(code: str) -> ResponseReturnValue:
     """Show and handle the one form for the bidders, the winner and the scan."""
     project = project_queries.project(code)
     form = forms.RecordAward()

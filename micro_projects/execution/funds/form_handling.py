@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
@@ -57,7 +58,7 @@ def handle_funds_form(
     template: str = "execution/funds/form.html",
     then: Callable[[Any], str] | None = None,
     **context: Any,
-) -> Any:
+) -> ResponseReturnValue:
     """Render a funds form, or on a valid POST run `do` in a write transaction and redirect (303).
 
     The target is `then(result)` if given, otherwise `back`. The caller must check permissions.

@@ -36,7 +36,7 @@ NEWEST = 5
 
 @bp.get("/c/<place>/<cycle:year>/money")
 @allow("funds.read")
-def money(place: str, year: Slug) -> Any:
+def money(place: str, year: Slug) -> str:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -73,7 +73,7 @@ def money(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/money/postings")
 @allow("funds.read")
-def postings(place: str, year: Slug) -> Any:
+def postings(place: str, year: Slug) -> str:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)

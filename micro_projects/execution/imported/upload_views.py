@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import pending_files
 from micro_projects.community.places import queries as place_queries
@@ -35,7 +36,7 @@ MOST_SHOWN = 100
 
 @bp.route("/imported-projects", methods=["GET", "POST"])
 @allow("project.import")
-def upload_ledger() -> Any:
+def upload_ledger() -> ResponseReturnValue:
     """Ask for a ledger, and show what importing it would add."""
     form = UploadForm()
     if not form.validate_on_submit():
@@ -45,7 +46,7 @@ def upload_ledger() -> Any:
 
 @bp.post("/imported-projects/confirm")
 @allow("project.import")
-def import_ledger() -> Any:
+def import_ledger() -> ResponseReturnValue:
     """Import the previewed ledger."""
     form = UploadForm()
 

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -37,7 +38,7 @@ def show_imported(code: str) -> str:
 
 @bp.post("/imported-projects/<code>/vouch")
 @allow("project.import")
-def vouch_for_balances(code: str) -> Any:
+def vouch_for_balances(code: str) -> ResponseReturnValue:
     """Record the first check of balances that were imported on the command line or by an administrator."""
     row = queries.get_by_code(code)
     return handle_form(
@@ -50,7 +51,7 @@ def vouch_for_balances(code: str) -> Any:
 
 @bp.post("/imported-projects/<code>/confirm")
 @allow("project.confirm_opening")
-def confirm_opening(code: str) -> Any:
+def confirm_opening(code: str) -> ResponseReturnValue:
     """Confirm the opening balances and go to the continued project."""
     row = queries.get_by_code(code)
     form = _build_opening_form(row, request.form)
@@ -76,7 +77,7 @@ def confirm_opening(code: str) -> Any:
 
 @bp.post("/imported-projects/<code>/withdraw")
 @allow("project.import")
-def withdraw_import(code: str) -> Any:
+def withdraw_import(code: str) -> ResponseReturnValue:
     """Withdraw a project that was imported by mistake."""
     row = queries.get_by_code(code)
     form = WithdrawForm()
@@ -91,7 +92,7 @@ def withdraw_import(code: str) -> Any:
 
 @bp.post("/imported-projects/<code>/refer")
 @allow("project.confirm_opening")
-def request_import_review(code: str) -> Any:
+def request_import_review(code: str) -> ResponseReturnValue:
     """Put a line that brings its own money to the reviewer."""
     row = queries.get_by_code(code)
     return handle_form(
@@ -104,7 +105,7 @@ def request_import_review(code: str) -> Any:
 
 @bp.post("/imported-projects/<code>/review")
 @allow("project.review_import")
-def review_import(code: str) -> Any:
+def review_import(code: str) -> ResponseReturnValue:
     """Approve a line as the reviewer, which posts its notice."""
     row = queries.get_by_code(code)
     form = ReviewForm()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
@@ -25,7 +25,7 @@ from micro_projects.web.i18n.messages import translate_message
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])
 @allow("project.complete_invoice")
-def complete_invoice(code: str, number: int) -> Any:
+def complete_invoice(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for entering a paper invoice's date and tax."""
     project = project_queries.project(code)
     request = project_queries.payment(project.id, number)
@@ -49,7 +49,7 @@ def complete_invoice(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice/correct", methods=["GET", "POST"])
 @allow("project.complete_invoice")
-def correct_invoice(code: str, number: int) -> Any:
+def correct_invoice(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for correcting a manually entered invoice date or tax."""
     project = project_queries.project(code)
     form = CorrectInvoice()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.activities import delivery_record
@@ -29,7 +29,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])
 @allow("project.deliver")
-def deliver(code: str, number: int) -> Any:
+def deliver(code: str, number: int) -> ResponseReturnValue:
     """Show a milestone's draft evidence and handle its submission by the contractor."""
     project = queries.project(code)
     require_project_permission(project, "project.deliver")
@@ -68,7 +68,7 @@ def deliver(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/milestones/<int:number>/files", methods=["GET", "POST"])
 @allow("project.deliver")
-def add_file(code: str, number: int) -> Any:
+def add_file(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
     project = queries.project(code)
     form = EvidenceForm()
@@ -105,7 +105,7 @@ def add_file(code: str, number: int) -> Any:
 @bp.post("/projects/<code>/milestones/<int:number>/files/<token>/withdraw")
 @allow("project.deliver")
 @ask_first(REMOVAL_IS_FINAL)
-def withdraw_file(code: str, number: int, token: str) -> Any:
+def withdraw_file(code: str, number: int, token: str) -> ResponseReturnValue:
     """Remove a file from a milestone's draft evidence and redirect to the submission page."""
     forget_submissions()
     project = queries.project(code)

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -40,7 +41,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.get("/projects/<code>/plan")
 @allow("project.read")
-def plan(code: str) -> Any:
+def plan(code: str) -> str:
     """Show a project's planned and actual timeline, pauses, variations and open tasks."""
     page = page_queries.load_project_page(code)
     at = now()
@@ -70,7 +71,7 @@ def plan(code: str) -> Any:
 
 @bp.get("/projects/<code>/milestones/<int:number>")
 @allow("project.read")
-def milestone(code: str, number: int) -> Any:
+def milestone(code: str, number: int) -> str:
     """Show a milestone with its evidence and inspections.
 
     With the `photo` query argument, show it under the contract in which that photo first appeared.
@@ -130,19 +131,19 @@ def _build_photo_map(project: Project, attached: Sequence[AttachedFile]) -> Any:
 
 @bp.route("/projects/<code>/milestones/<int:number>/inspect", methods=["GET", "POST"])
 @allow("project.inspect")
-def inspect(code: str, number: int) -> Any:
+def inspect(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the supervisor's form for inspecting a milestone."""
     return _handle_check_form(code, number, "inspect")
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/verify", methods=["GET", "POST"])
 @allow("project.verify")
-def verify(code: str, number: int) -> Any:
+def verify(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the community worker's form for verifying a milestone."""
     return _handle_check_form(code, number, "verify")
 
 
-def _handle_check_form(code: str, number: int, step: str) -> Any:
+def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue:
     """Show or process the form for checking a milestone; `step` is "inspect" or "verify"."""
     project = queries.project(code)
     form = Inspect() if step == "inspect" else Check()
@@ -180,7 +181,7 @@ def _handle_check_form(code: str, number: int, step: str) -> Any:
 
 @bp.route("/projects/<code>/vary", methods=["GET", "POST"])
 @allow("project.propose_variation")
-def vary(code: str) -> Any:
+def vary(code: str) -> ResponseReturnValue:
     """Show and handle the form for proposing a variation."""
     project = queries.project(code)
     form = Vary()
@@ -216,7 +217,7 @@ def vary(code: str) -> Any:
 
 @bp.route("/projects/<code>/variation", methods=["GET", "POST"])
 @allow("project.decide_variation")
-def decide_variation(code: str) -> Any:
+def decide_variation(code: str) -> ResponseReturnValue:
     """Show the open variation and handle the officer's confirmation of it."""
     project = queries.project(code)
     form = Confirm()
@@ -245,7 +246,7 @@ def decide_variation(code: str) -> Any:
 
 @bp.route("/projects/<code>/variation/refuse", methods=["GET", "POST"])
 @allow("project.decide_variation")
-def refuse_variation(code: str) -> Any:
+def refuse_variation(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for rejecting the open variation."""
     project = queries.project(code)
     form = Reason()

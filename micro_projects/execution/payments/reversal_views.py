@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -23,7 +22,7 @@ from micro_projects.web.context import get_actor
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])
 @allow("project.propose_reversal")
-def reverse(code: str, number: int) -> Any:
+def reverse(code: str, number: int) -> ResponseReturnValue:
     """Show and handle finance's form for proposing to reverse a payment that came back."""
     project = queries.project(code)
     form = Reverse()
@@ -57,7 +56,7 @@ def reverse(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse/confirm", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
-def confirm_reversal(code: str, number: int) -> Any:
+def confirm_reversal(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the second person's confirmation of a payment reversal."""
     project = queries.project(code)
     form = Confirm()
@@ -83,7 +82,7 @@ def confirm_reversal(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse/decline", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
-def decline_reversal(code: str, number: int) -> Any:
+def decline_reversal(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for rejecting a proposed payment reversal."""
     project = queries.project(code)
     form = Reason()

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -59,7 +60,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/projects/<code>/payments")
 @allow("project.read")
-def payments(code: str) -> Any:
+def payments(code: str) -> str:
     """List a project's payment requests in order."""
     project_page = page_queries.load_project_page(code)
     after = paging.after_id()
@@ -88,7 +89,7 @@ def payments(code: str) -> Any:
 
 @bp.get("/projects/<code>/payments/<int:number>")
 @allow("project.read")
-def payment(code: str, number: int) -> Any:
+def payment(code: str, number: int) -> ResponseReturnValue:
     """Show a payment request with its conditions, invoice and the actions open to the viewer."""
     return _render_payment(code, number)
 
@@ -217,7 +218,7 @@ def _describe_release_conditions(
 
 @bp.route("/projects/<code>/payments/new", methods=["GET", "POST"])
 @allow("project.request_payment")
-def request_payment(code: str) -> Any:
+def request_payment(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's payment request form."""
     project = queries.project(code)
     if project.purchase:
@@ -380,7 +381,7 @@ def _list_repair_options(project: Project, repairs: Sequence[RepairOrder]) -> li
 
 @bp.post("/projects/<code>/payments/<int:number>/verify")
 @allow("project.verify_payment")
-def verify_payment(code: str, number: int) -> Any:
+def verify_payment(code: str, number: int) -> ResponseReturnValue:
     """Mark a payment request as verified and redirect to its page."""
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
@@ -391,7 +392,7 @@ def verify_payment(code: str, number: int) -> Any:
 
 @bp.post("/projects/<code>/payments/<int:number>/release")
 @allow("project.release_payment")
-def release_payment(code: str, number: int) -> Any:
+def release_payment(code: str, number: int) -> ResponseReturnValue:
     """Release a verified payment and redirect to its page."""
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
@@ -413,7 +414,7 @@ def release_payment(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/return", methods=["GET", "POST"])
 @allow("project.return_payment")
-def return_payment(code: str, number: int) -> Any:
+def return_payment(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for returning a payment request to the contractor."""
     project = queries.project(code)
     form = Reason()

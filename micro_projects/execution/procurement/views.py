@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -48,7 +49,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/projects/<code>/procurement")
 @allow("project.read")
-def procurement(code: str) -> Any:
+def procurement(code: str) -> str:
     """Show a project's invitation to quote and, once opened, the comparison of quotations."""
     by = get_actor_or_none()
     project_page = page_queries.load_project_page(code, by.id if by else 0)
@@ -103,7 +104,7 @@ def _load_ready_steps(project: Project) -> dict[str, bool]:
 
 @bp.route("/projects/<code>/procure", methods=["GET", "POST"])
 @allow("project.procure")
-def procure(code: str) -> Any:
+def procure(code: str) -> ResponseReturnValue:
     """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
     ruleset = get_ruleset(project)
@@ -161,7 +162,7 @@ def _attach_documents(project: Project, form: Invite, at: datetime) -> dict[str,
 
 @bp.route("/projects/<code>/reinvite", methods=["GET", "POST"])
 @allow("project.reinvite")
-def reinvite(code: str) -> Any:
+def reinvite(code: str) -> ResponseReturnValue:
     """Show and handle the form for a further invitation to quote."""
     project = queries.project(code)
     form = _build_invitation_form(project)
@@ -187,7 +188,7 @@ def reinvite(code: str) -> Any:
 
 @bp.route("/projects/<code>/quote", methods=["GET", "POST"])
 @allow("project.quote")
-def quote(code: str) -> Any:
+def quote(code: str) -> ResponseReturnValue:
     """Handle a sealed quotation in three pages: the form, a preview, and the receipt after sealing.
 
     The plaintext is never stored: the pages carry it between steps and POST responses are not saved.
@@ -275,7 +276,7 @@ def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotat
 @bp.post("/projects/<code>/quote/withdraw")
 @allow("project.quote")
 @ask_first(N_("撤回的报价不能恢复；还想参加，要在截止以前重新报价。"))
-def withdraw_quotation(code: str) -> Any:
+def withdraw_quotation(code: str) -> ResponseReturnValue:
     """Withdraw the bidder's sealed quotation and redirect to the quotation form."""
     project = queries.project(code)
     with begin_write() as at:
@@ -285,7 +286,7 @@ def withdraw_quotation(code: str) -> Any:
 
 @bp.post("/projects/<code>/procurement/open")
 @allow("project.open_quotations")
-def open_quotations(code: str) -> Any:
+def open_quotations(code: str) -> ResponseReturnValue:
     """Open all of the project's quotations and redirect to the procurement page."""
     project = queries.project(code)
     with begin_write() as at:
@@ -295,7 +296,7 @@ def open_quotations(code: str) -> Any:
 
 @bp.route("/projects/<code>/award", methods=["GET", "POST"])
 @allow("project.award")
-def award(code: str) -> Any:
+def award(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for choosing the winning quotation."""
     project = queries.project(code)
     form = AwardForm()
@@ -333,7 +334,7 @@ def award(code: str) -> Any:
 
 @bp.route("/projects/<code>/rescope", methods=["GET", "POST"])
 @allow("project.rescope")
-def rescope(code: str) -> Any:
+def rescope(code: str) -> ResponseReturnValue:
     """Show and handle the form for proposing a changed scope or more money before the contract."""
     project = queries.project(code)
     form = Rescope()

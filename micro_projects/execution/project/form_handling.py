@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.uploads import StoredUpload
@@ -70,7 +71,7 @@ def handle_project_form(
     back: str = "",
     previewed: bool = True,
     **context: Any,
-) -> Any:
+) -> ResponseReturnValue:
     """Render a project form, or on a valid POST run `do` in a write transaction and redirect (303).
 
     `name` is the required permission. Raises `Refused` at once unless the project can take transition `step` and is

@@ -6,9 +6,9 @@ Its other documents use the provider's own forms: see `handle_project_form`.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -33,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/contractors/invite", methods=["GET", "POST"])
 @allow("project.invite_provider")
-def invite_provider() -> Any:
+def invite_provider() -> ResponseReturnValue:
     """Show and handle the officer's form for inviting a provider."""
     form = forms.InviteProvider()
     by = get_actor()
@@ -72,7 +72,7 @@ def _build_result_url(credit_code: str, activation_code: str) -> str:
 
 @bp.post("/contractors/<credit_code>/activation-code")
 @allow("project.issue_provider_code")
-def issue_activation_code(credit_code: str) -> Any:
+def issue_activation_code(credit_code: str) -> ResponseReturnValue:
     """Issue a new activation code to a provider that has no account yet."""
     with begin_write() as at:
         code = actions.issue_activation_code(get_actor(), award_queries.contractor(credit_code), at)
@@ -81,7 +81,7 @@ def issue_activation_code(credit_code: str) -> Any:
 
 @bp.post("/contractors/<credit_code>/paper")
 @allow("project.set_on_paper")
-def set_on_paper(credit_code: str) -> Any:
+def set_on_paper(credit_code: str) -> ResponseReturnValue:
     """Allow or stop the entry of a provider's paper documents."""
     with begin_write() as at:
         actions.set_on_paper(
@@ -92,7 +92,7 @@ def set_on_paper(credit_code: str) -> Any:
 
 @bp.route("/projects/<code>/paper-quote", methods=["GET", "POST"])
 @allow("project.enter_paper")
-def enter_quotation(code: str) -> Any:
+def enter_quotation(code: str) -> ResponseReturnValue:
     """Show and handle the form for a quotation received on paper."""
     project = project_queries.project(code)
     form = forms.PaperQuote()
@@ -124,7 +124,7 @@ def enter_quotation(code: str) -> Any:
 
 @bp.route("/projects/<code>/payee-account", methods=["GET", "POST"])
 @allow("project.enter_account")
-def enter_payee_account(code: str) -> Any:
+def enter_payee_account(code: str) -> ResponseReturnValue:
     """Show and handle the bank account form for a reimbursement or a provider that works on paper."""
     project = project_queries.project(code)
     form = Account(holder=parties.get_represented_contractor(get_actor(), project).name)

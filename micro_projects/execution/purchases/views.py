@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.rules import READERS
@@ -41,7 +42,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.route("/projects/<code>/purchase/date", methods=["GET", "POST"])
 @allow("project.announce_date")
-def announce_date(code: str) -> Any:
+def announce_date(code: str) -> ResponseReturnValue:
     """Show and handle the form that announces or moves the day."""
     project = project_queries.project(code)
     form = forms.AnnounceDate(planned_on=project.planned_on)
@@ -60,7 +61,7 @@ def announce_date(code: str) -> Any:
 
 @bp.route("/projects/<code>/purchase", methods=["GET", "POST"])
 @allow("project.purchase")
-def record_purchase(code: str) -> Any:
+def record_purchase(code: str) -> ResponseReturnValue:
     """Show and handle the one form for what was done, its photos and its receipts."""
     project = project_queries.project(code)
     require_project_permission(project, "project.purchase")
@@ -99,7 +100,7 @@ def _build_purchase_form(project: Project) -> forms.RecordPurchase | forms.Recor
 
 @bp.route("/projects/<code>/purchase/receipts", methods=["GET", "POST"])
 @allow("project.claim_receipts")
-def claim_receipts(code: str) -> Any:
+def claim_receipts(code: str) -> ResponseReturnValue:
     """Show and handle the form for correcting a returned claim, prefilled with its receipts."""
     project = project_queries.project(code)
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
@@ -157,7 +158,7 @@ def _store_receipts(
 
 @bp.route("/projects/<code>/purchase/settle", methods=["GET", "POST"])
 @allow("project.settle")
-def settle_purchase(code: str) -> Any:
+def settle_purchase(code: str) -> ResponseReturnValue:
     """Show and handle the form with which finance reimburses and settles in one step."""
     project = project_queries.project(code)
     form = ReimburseForm(text=_("按核对过的票据报销，余款退回。"))

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
@@ -25,7 +25,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.route("/projects/<code>/payments/<int:number>/sent", methods=["GET", "POST"])
 @allow("project.record_sending")
-def record_sending(code: str, number: int) -> Any:
+def record_sending(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for how and when finance paid without a payment order."""
     project = project_queries.project(code)
     form = SendingForm()
@@ -59,7 +59,7 @@ def record_sending(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/payments/<int:number>/lift-hold", methods=["GET", "POST"])
 @allow("project.lift_payment_hold")
-def lift_payment_hold(code: str, number: int) -> Any:
+def lift_payment_hold(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the officer's decision that a held payment is to be sent."""
     project = project_queries.project(code)
     form = Reason()
@@ -87,7 +87,7 @@ def lift_payment_hold(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/sources/<int:number>/sent", methods=["GET", "POST"])
 @allow("project.record_sending")
-def record_refund_sending(code: str, number: int) -> Any:
+def record_refund_sending(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for how and when finance refunded a contributor without a payment order."""
     project = project_queries.project(code)
     form = SendingForm(sent_on=now().astimezone(ZONE).date())

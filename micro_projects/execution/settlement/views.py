@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
@@ -26,7 +27,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.get("/projects/<code>/account")
 @allow("project.read")
-def account(code: str) -> Any:
+def account(code: str) -> str:
     """Show a project's final account: amounts, penalty, remainder and the state of any dispute."""
     by = get_actor_or_none()
     page = page_queries.load_project_page(code, by.id if by else 0)
@@ -61,7 +62,7 @@ def _build_account_url(code: str) -> str:
 
 @bp.route("/projects/<code>/account/agree", methods=["GET", "POST"])
 @allow("project.reply_account")
-def agree(code: str) -> Any:
+def agree(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's agreement with the draft account; it fails if the figures have changed."""
     project = queries.project(code)
     form = Confirm()
@@ -112,7 +113,7 @@ def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Mon
 
 @bp.route("/projects/<code>/account/dispute", methods=["GET", "POST"])
 @allow("project.reply_account")
-def dispute(code: str) -> Any:
+def dispute(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's form for disputing the draft account."""
     project = queries.project(code)
     form = forms.Dispute()
@@ -131,7 +132,7 @@ def dispute(code: str) -> Any:
 
 @bp.route("/projects/<code>/account/answer", methods=["GET", "POST"])
 @allow("project.answer_account")
-def answer_account(code: str) -> Any:
+def answer_account(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for answering each disputed point."""
     project = queries.project(code)
     form = forms.Answers()
@@ -161,7 +162,7 @@ def answer_account(code: str) -> Any:
 
 @bp.route("/projects/<code>/account/insist", methods=["GET", "POST"])
 @allow("project.reply_account")
-def insist(code: str) -> Any:
+def insist(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's form for rejecting the answer to its dispute."""
     project = queries.project(code)
     form = forms.Insist()
@@ -180,7 +181,7 @@ def insist(code: str) -> Any:
 
 @bp.route("/projects/<code>/account/decide", methods=["GET", "POST"])
 @allow("project.decide_account")
-def decide(code: str) -> Any:
+def decide(code: str) -> ResponseReturnValue:
     """Show and handle the form in which an uninvolved official resolves the account dispute."""
     project = queries.project(code)
     form = forms.Decide()
@@ -212,7 +213,7 @@ def decide(code: str) -> Any:
 
 @bp.route("/projects/<code>/account/waive", methods=["GET", "POST"])
 @allow("project.waive_penalty")
-def waive_penalty(code: str) -> Any:
+def waive_penalty(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for reducing or waiving the late penalty."""
     project = queries.project(code)
     form = forms.Waive()

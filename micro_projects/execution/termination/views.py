@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -41,7 +42,7 @@ from micro_projects.web.preview import add_warning
 
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])
 @allow("project.settle")
-def settle(code: str) -> Any:
+def settle(code: str) -> ResponseReturnValue:
     """Show and handle the form with which finance closes a project's final account."""
     page = page_queries.load_project_page(code)
     form = settlement_forms.Settle()
@@ -65,7 +66,7 @@ def settle(code: str) -> Any:
 
 @bp.route("/projects/<code>/termination", methods=["GET", "POST"])
 @allow("project.propose_termination")
-def propose_termination(code: str) -> Any:
+def propose_termination(code: str) -> ResponseReturnValue:
     """Show and handle the form for proposing a project's termination to the council."""
     project = queries.project(code)
     form = settlement_forms.Terminate()
@@ -95,7 +96,7 @@ def propose_termination(code: str) -> Any:
 
 @bp.route("/projects/<code>/termination/side", methods=["GET", "POST"])
 @allow("project.say_its_side")
-def say_its_side(code: str) -> Any:
+def say_its_side(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's response to a proposed termination or replacement."""
     project = queries.project(code)
     form = settlement_forms.ContractorResponseForm()
@@ -125,7 +126,7 @@ def say_its_side(code: str) -> Any:
 
 @bp.route("/projects/<code>/replace", methods=["GET", "POST"])
 @allow("project.propose_replacement")
-def propose_replacement(code: str) -> Any:
+def propose_replacement(code: str) -> ResponseReturnValue:
     """Show and handle the officer's form for proposing to replace the contractor."""
     project = queries.project(code)
     form = settlement_forms.Replace()
@@ -145,7 +146,7 @@ def propose_replacement(code: str) -> Any:
 
 @bp.route("/projects/<code>/replace/decision", methods=["GET", "POST"])
 @allow("project.replace")
-def replace(code: str) -> Any:
+def replace(code: str) -> ResponseReturnValue:
     """Show and handle the form in which finance approves or rejects replacing the contractor."""
     project = queries.project(code)
     form = settlement_forms.DecideReplacement()
@@ -188,7 +189,7 @@ def _build_form_version(termination: Termination | None) -> str:
 
 @bp.route("/projects/<code>/terminate", methods=["GET", "POST"])
 @allow("project.terminate")
-def terminate(code: str) -> Any:
+def terminate(code: str) -> ResponseReturnValue:
     """Show and handle the officer's confirmation of a termination that the council carried."""
     project = queries.project(code)
     form = Confirm()
@@ -206,7 +207,7 @@ def terminate(code: str) -> Any:
 
 @bp.route("/projects/<code>/reclaim", methods=["GET", "POST"])
 @allow("project.record_reclaim")
-def record_reclaim(code: str) -> Any:
+def record_reclaim(code: str) -> ResponseReturnValue:
     """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
     project = queries.project(code)
     form = settlement_forms.RepaidAdvanceForm()
@@ -266,7 +267,7 @@ def _build_debts_version(debts: list[Debt]) -> str:
 
 @bp.get("/projects/<code>/warranty")
 @allow("project.read")
-def warranty(code: str) -> Any:
+def warranty(code: str) -> str:
     """Show a project's warranty page: end date, open defects, repair orders and the retention."""
     page = page_queries.load_project_page(code)
     by = get_actor_or_none()
@@ -292,7 +293,7 @@ def warranty(code: str) -> Any:
 
 @bp.route("/projects/<code>/warranty/mend", methods=["GET", "POST"])
 @allow("project.order_mending")
-def order_mending(code: str) -> Any:
+def order_mending(code: str) -> ResponseReturnValue:
     """Show and handle the form for ordering another company to repair an overdue defect."""
     project = queries.project(code)
     form = settlement_forms.RepairOrderForm()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects import tables
@@ -40,7 +40,7 @@ KIND = "<any(duties, services):kind>"
 
 @bp.get(f"/c/<place>/{KIND}")
 @allow("list.read")
-def list_page(place: str, kind: str) -> Any:
+def list_page(place: str, kind: str) -> str:
     """Show the duty or service list in force in an area."""
     area = place_queries.place(place)
     current = queries.in_force(area.path, kind)
@@ -70,14 +70,14 @@ def list_file(place: str, kind: str) -> Response:
 
 @bp.get("/lists/<code>")
 @allow("list.read")
-def line_page(code: str) -> Any:
+def line_page(code: str) -> ResponseReturnValue:
     """Show one duty or service from a list."""
     return _render_line_page(code, Rating(formdata=None))
 
 
 @bp.post("/lists/<code>/rate")
 @allow("list.rate")
-def rate(code: str) -> Any:
+def rate(code: str) -> ResponseReturnValue:
     """Save the current user's rating of a service."""
     form = Rating()
     return handle_form(
@@ -113,14 +113,14 @@ def _render_line_page(code: str, form: Rating, refused: Refused | None = None) -
 
 @bp.get(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
-def bring(place: str, kind: str) -> Any:
+def bring(place: str, kind: str) -> ResponseReturnValue:
     """Show the upload form for a new list edition."""
     return _render_upload_page(_require_editable_area(place, kind), kind)
 
 
 @bp.post(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
-def bring_post(place: str, kind: str) -> Any:
+def bring_post(place: str, kind: str) -> ResponseReturnValue:
     """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
     area = _require_editable_area(place, kind)
     form = ListFile()
@@ -148,7 +148,7 @@ def bring_post(place: str, kind: str) -> Any:
 
 def _preview_or_publish(
     area: Place, kind: str, entries: Sequence[Entry], form: ListFile, preview: ImportPreview, token: str
-) -> Any:
+) -> ResponseReturnValue:
     """Publish an imported duty or service list and redirect to it if the user confirmed its preview.
 
     Otherwise render the preview, or the upload form with the error.

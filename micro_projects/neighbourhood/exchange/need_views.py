@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
@@ -31,7 +32,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/c/<place>/needs/new")
 @allow("need.register")
-def register_need(place: str) -> Any:
+def register_need(place: str) -> ResponseReturnValue:
     """Show the form for registering a need."""
     form = forms.Register(resident=request.args.get("resident"))
     return _render_register_page(place_queries.community(place), form)
@@ -48,7 +49,7 @@ def _render_register_page(place: Place, form: forms.Register, refused: Refused |
 
 @bp.post("/c/<place>/needs/new")
 @allow("need.register")
-def register_need_post(place: str) -> Any:
+def register_need_post(place: str) -> ResponseReturnValue:
     """Register a need for the current user, or for the resident being assisted at the counter."""
     community = place_queries.community(place)
     form = forms.Register()
@@ -78,7 +79,7 @@ def register_need_post(place: str) -> Any:
 
 @bp.get("/needs/<code>")
 @allow("exchange.read")
-def need(code: str) -> Any:
+def need(code: str) -> ResponseReturnValue:
     """Show a need. Its private text is visible only to the resident, staff and the claiming partner."""
     return _render_need_page(code)
 
@@ -185,7 +186,7 @@ def _handle_need_form(
     form: Any = None,
     name: str = "",
     consequence: str = "",
-) -> Any:
+) -> ResponseReturnValue:
     """Run `action` on the resident's need with this code in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`. A `consequence` must be confirmed first.
@@ -202,7 +203,7 @@ def _handle_need_form(
 
 @bp.post("/needs/<code>/list")
 @allow("need.list")
-def list_need(code: str) -> Any:
+def list_need(code: str) -> ResponseReturnValue:
     """Publish a need on the service list."""
     form = _build_listing_form(queries.need(code))
 
@@ -215,7 +216,7 @@ def list_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/decline")
 @allow("need.list")
-def decline_need(code: str) -> Any:
+def decline_need(code: str) -> ResponseReturnValue:
     """Decline to list a need, with a reason."""
     form = forms.ReasonForm()
     return _handle_need_form(
@@ -229,7 +230,7 @@ def decline_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/withdraw")
 @allow("need.withdraw")
-def withdraw_need(code: str) -> Any:
+def withdraw_need(code: str) -> ResponseReturnValue:
     """Withdraw a need."""
     forget_submissions()
     return _handle_need_form(
@@ -241,21 +242,21 @@ def withdraw_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/restore")
 @allow("need.withdraw")
-def restore_need(code: str) -> Any:
+def restore_need(code: str) -> ResponseReturnValue:
     """Restore the user's need, which a worker withdrew for them."""
     return _handle_need_form(code, lambda row, at: need_actions.restore(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/take")
 @allow("need.take")
-def take_need(code: str) -> Any:
+def take_need(code: str) -> ResponseReturnValue:
     """Claim a need for the current user's organisation."""
     return _handle_need_form(code, lambda row, at: need_actions.take(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/give-up")
 @allow("need.take")
-def give_up_need(code: str) -> Any:
+def give_up_need(code: str) -> ResponseReturnValue:
     """Give up a claimed need, with a reason."""
     form = forms.ReasonForm(public=True)
     return _handle_need_form(
@@ -265,7 +266,7 @@ def give_up_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/finish")
 @allow("need.take")
-def finish_need(code: str) -> Any:
+def finish_need(code: str) -> ResponseReturnValue:
     """Report a claimed need as done."""
     form = forms.CompletionForm()
     return _handle_need_form(
@@ -275,7 +276,7 @@ def finish_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/reply")
 @allow("need.reply")
-def reply_need(code: str) -> Any:
+def reply_need(code: str) -> ResponseReturnValue:
     """Confirm and rate a completed need, or deny its completion."""
     form = _build_rating_form(queries.need(code))
 
@@ -296,7 +297,7 @@ def reply_need(code: str) -> Any:
 
 @bp.post("/needs/<code>/propose")
 @allow("need.propose")
-def propose_need(code: str) -> Any:
+def propose_need(code: str) -> ResponseReturnValue:
     """Create a draft proposal from an unclaimed need and redirect to its edit page."""
     return handle_form(
         None,

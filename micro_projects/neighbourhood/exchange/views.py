@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.models import Account
@@ -34,7 +35,7 @@ OVER = ("confirmed", "silent", "proposed")
 
 @bp.get("/c/<place>/exchange")
 @allow("exchange.read")
-def exchange(place: str) -> Any:
+def exchange(place: str) -> str:
     """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
     community = place_queries.community(place)
     tab = request.args.get("show", "")
@@ -86,7 +87,7 @@ def _get_assembly_topic_and_deputy(
 
 @bp.get("/c/<place>/partners/new")
 @allow("partner.draft")
-def draft_partner(place: str) -> Any:
+def draft_partner(place: str) -> ResponseReturnValue:
     """Show the form for drafting a partner agreement, filled from the one named by ``copy``."""
     community = place_queries.community(place)
     code = request.args.get("copy")
@@ -106,7 +107,7 @@ def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | N
 
 @bp.post("/c/<place>/partners/new")
 @allow("partner.draft")
-def draft_partner_post(place: str) -> Any:
+def draft_partner_post(place: str) -> ResponseReturnValue:
     """Create a draft partner agreement."""
     community = place_queries.community(place)
     form = forms.Agreement()
@@ -142,7 +143,7 @@ def _build_draft_url(code: str, activation_code: str) -> str:
 
 @bp.post("/partners/<code>/retract")
 @allow("partner.draft")
-def retract_partner(code: str) -> Any:
+def retract_partner(code: str) -> ResponseReturnValue:
     """Take back an unsigned agreement; its page then offers to copy it into a new draft."""
     return handle_form(
         None,
@@ -155,7 +156,7 @@ def retract_partner(code: str) -> Any:
 
 @bp.get("/partners/<code>")
 @allow("exchange.read")
-def partner(code: str) -> Any:
+def partner(code: str) -> ResponseReturnValue:
     """Show a partner's agreement, offers and claimed needs."""
     return _render_partner_page(queries.partner(code))
 
@@ -195,7 +196,7 @@ def _render_partner_page(
 
 @bp.post("/partners/<code>/sign")
 @allow("partner.sign")
-def sign_partner(code: str) -> Any:
+def sign_partner(code: str) -> ResponseReturnValue:
     """Sign a partner agreement, which publishes it."""
     return handle_form(
         None,
@@ -208,7 +209,7 @@ def sign_partner(code: str) -> Any:
 
 @bp.post("/partners/<code>/decline")
 @allow("partner.sign")
-def decline_partner(code: str) -> Any:
+def decline_partner(code: str) -> ResponseReturnValue:
     """Decline a draft partner agreement."""
     return handle_form(
         None,
@@ -221,7 +222,7 @@ def decline_partner(code: str) -> Any:
 
 @bp.post("/partners/<code>/end")
 @allow("partner.end")
-def end_partner(code: str) -> Any:
+def end_partner(code: str) -> ResponseReturnValue:
     """End a partner agreement early, with a reason."""
     form = forms.EndAgreementForm()
     return handle_form(
@@ -235,7 +236,7 @@ def end_partner(code: str) -> Any:
 
 @bp.post("/partners/<code>/offers")
 @allow("partner.offer")
-def offer(code: str) -> Any:
+def offer(code: str) -> ResponseReturnValue:
     """Add a resource to a partner's offers."""
     form = forms.Resource()
     return handle_form(
@@ -249,7 +250,7 @@ def offer(code: str) -> Any:
 
 @bp.post("/partners/<code>/offers/<int:number>/withdraw")
 @allow("partner.offer")
-def withdraw_offer(code: str, number: int) -> Any:
+def withdraw_offer(code: str, number: int) -> ResponseReturnValue:
     """Withdraw one of a partner's offers."""
     forget_submissions()
     return handle_form(

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
 
 from flask import Response, render_template
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.roll.rules import AGE_BANDS
@@ -36,7 +36,7 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 
 @bp.get("/c/<place>/<int:year>/indicators")
 @allow("indicators.read")
-def indicators(place: str, year: int) -> Any:
+def indicators(place: str, year: int) -> str:
     """Show a community's indicators for a year beside the previous year and the district total."""
     community = place_queries.community(place)
     year_rows = queries.of_year(year, place)
@@ -65,7 +65,7 @@ def indicators(place: str, year: int) -> Any:
 
 @bp.get("/indicators/<int:year>")
 @allow("indicators.read")
-def compared(year: int) -> Any:
+def compared(year: int) -> str:
     """Show all communities' indicators for a year side by side."""
     rows = require_found(queries.of_year(year) or None, NO_YEAR)
     columns = [indicator for indicator in INDICATORS if indicator.code in COMPARED]
@@ -83,7 +83,7 @@ def compared(year: int) -> Any:
 
 @bp.get("/c/<place>/indicators.csv")
 @allow("indicators.read")
-def indicators_file(place: str) -> Any:
+def indicators_file(place: str) -> ResponseReturnValue:
     """Download a community's indicators for all years as CSV."""
     community: Place = place_queries.community(place)
     return _build_csv_response(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
@@ -91,7 +91,7 @@ def indicators_file(place: str) -> Any:
 
 @bp.get("/indicators.csv")
 @allow("indicators.read")
-def compared_file() -> Any:
+def compared_file() -> ResponseReturnValue:
     """Download every community's indicators for all years as CSV."""
     return _build_csv_response(queries.of_years(), "indicators.csv")
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people_queries
@@ -24,7 +24,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/c/<place>/legal/new")
 @allow("legal.ask")
-def ask_counsel(place: str) -> Any:
+def ask_counsel(place: str) -> ResponseReturnValue:
     """Show the form for asking the legal counsel a question."""
     community = place_queries.community(place)
     return _render_question_form(community, _build_question_form(community))
@@ -35,7 +35,9 @@ def _build_question_form(place: Place) -> forms.Question:
     return forms.Question(holders=queries.list_office_holders(place, ("counsel",), now()))
 
 
-def _render_question_form(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
+def _render_question_form(
+    place: Place, form: forms.Question, refused: Refused | None = None
+) -> ResponseReturnValue:
     """Render the uncached legal question form with any error."""
     counsel = queries.counsel_for(get_actor().id, place, now())
     return secret_page(
@@ -45,7 +47,7 @@ def _render_question_form(place: Place, form: forms.Question, refused: Refused |
 
 @bp.post("/c/<place>/legal/new")
 @allow("legal.ask")
-def ask_counsel_post(place: str) -> Any:
+def ask_counsel_post(place: str) -> ResponseReturnValue:
     """Submit a question to the legal counsel."""
     community = place_queries.community(place)
     form = _build_question_form(community)
@@ -62,12 +64,14 @@ def ask_counsel_post(place: str) -> Any:
 
 @bp.get("/legal/<token>")
 @allow("mediation.read")
-def legal_question(token: str) -> Any:
+def legal_question(token: str) -> ResponseReturnValue:
     """Show a legal question and its answer to the asker or the counsel."""
     return _render_question_page(token, forms.Answer())
 
 
-def _render_question_page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
+def _render_question_page(
+    token: str, form: forms.Answer, refused: Refused | None = None
+) -> ResponseReturnValue:
     """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
     question = sealing.opened(row.key, row.question)
@@ -96,7 +100,7 @@ def _render_question_page(token: str, form: forms.Answer, refused: Refused | Non
 
 @bp.post("/legal/<token>")
 @allow("legal.answer")
-def answer_question(token: str) -> Any:
+def answer_question(token: str) -> ResponseReturnValue:
     """Submit the counsel's answer to a legal question."""
     form = forms.Answer()
 
@@ -115,7 +119,7 @@ def answer_question(token: str) -> Any:
 
 @bp.post("/legal/<token>/follow-up")
 @allow("mediation.speak")
-def follow_up_question(token: str) -> Any:
+def follow_up_question(token: str) -> ResponseReturnValue:
     """Write again after an answer, as the asker or the counsel."""
     form = forms.Answer()
     return handle_form(

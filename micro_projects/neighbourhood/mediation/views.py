@@ -7,6 +7,7 @@ from datetime import date, datetime
 from typing import Any
 
 from flask import make_response, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.models import Person
@@ -35,7 +36,7 @@ _ANSWER_FINAL = N_("这个回答记下以后不能再改。")
 _MEDIATOR_LEAVES = N_("这位调解员将不再办这件事。社区没有别的调解员的，就不能继续调解。")
 
 
-def secret_page(template: str, **facts: Any) -> Any:
+def secret_page(template: str, **facts: Any) -> ResponseReturnValue:
     """Render a mediation template with ``Cache-Control: no-store``."""
     response = make_response(render_template(f"neighbourhood/mediation/{template}", rules=rules, **facts))
     response.headers["Cache-Control"] = "no-store"
@@ -44,7 +45,7 @@ def secret_page(template: str, **facts: Any) -> Any:
 
 @bp.get("/c/<place>/mediation")
 @allow("mediation.read_counts")
-def mediation(place: str) -> Any:
+def mediation(place: str) -> str:
     """Show the public introduction to mediation and legal advice, with a community's statistics."""
     community = place_queries.community(place)
     until = rules.counted_until(now().astimezone(ZONE))
@@ -63,12 +64,12 @@ def mediation(place: str) -> Any:
 
 @bp.get("/private")
 @allow("mediation.read")
-def private() -> Any:
+def private() -> ResponseReturnValue:
     """Show the current user's mediations and legal questions, and the invitation form."""
     return _render_private_page(forms.Invitation(formdata=None))
 
 
-def _render_private_page(form: forms.Invitation, refused: Refused | None = None) -> Any:
+def _render_private_page(form: forms.Invitation, refused: Refused | None = None) -> ResponseReturnValue:
     """Render the current user's confidential cases with the invitation form and any error."""
     actor = get_actor()
     community = db.session.get(Place, actor.rolls[0].place_id) if actor.rolls else None
@@ -84,7 +85,7 @@ def _render_private_page(form: forms.Invitation, refused: Refused | None = None)
 
 @bp.post("/private")
 @allow("mediation.join")
-def answer_invitation() -> Any:
+def answer_invitation() -> ResponseReturnValue:
     """Accept or refuse a mediation invitation by its code."""
     form = forms.Invitation()
     return handle_form(
@@ -102,7 +103,7 @@ def answer_invitation() -> Any:
 
 @bp.get("/c/<place>/mediation/new")
 @allow("mediation.request")
-def request_mediation(place: str) -> Any:
+def request_mediation(place: str) -> ResponseReturnValue:
     """Show the form for requesting mediation."""
     community = place_queries.community(place)
     return _render_request(
@@ -117,7 +118,7 @@ def _list_mediators(place_id: int) -> Sequence[Person]:
 
 @bp.post("/c/<place>/mediation/new")
 @allow("mediation.request")
-def request_mediation_post(place: str) -> Any:
+def request_mediation_post(place: str) -> ResponseReturnValue:
     """Create a mediation request and redirect to the case."""
     community = place_queries.community(place)
     form = forms.Request(holders=_list_mediators(community.id))
@@ -144,7 +145,7 @@ def request_mediation_post(place: str) -> Any:
     )
 
 
-def _render_request(place: Place, form: forms.Request, refused: Refused | None = None) -> Any:
+def _render_request(place: Place, form: forms.Request, refused: Refused | None = None) -> ResponseReturnValue:
     """Render the request form, naming the mediators so that the applicant knows who would read it."""
     return secret_page(
         "request.html",
@@ -159,12 +160,14 @@ def _render_request(place: Place, form: forms.Request, refused: Refused | None =
 
 @bp.get("/mediations/<token>")
 @allow("mediation.read")
-def mediation_case(token: str) -> Any:
+def mediation_case(token: str) -> ResponseReturnValue:
     """Show a mediation to one of its participants."""
     return _render_case_page(token)
 
 
-def _render_case_page(token: str, refused: Refused | None = None, **submitted_forms: Any) -> Any:
+def _render_case_page(
+    token: str, refused: Refused | None = None, **submitted_forms: Any
+) -> ResponseReturnValue:
     """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
     row = case.mediation
@@ -224,7 +227,7 @@ def _handle_case_form(
     form: Any = None,
     name: str = "",
     consequence: str = "",
-) -> Any:
+) -> ResponseReturnValue:
     """Run `action` on the mediation with this token in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`. A `consequence` must be confirmed first.
@@ -240,7 +243,7 @@ def _handle_case_form(
 
 def _handle_yes_no_answer(
     token: str, record_answer: Callable[[Actor, Case, bool, datetime], None], **consequences: str
-) -> Any:
+) -> ResponseReturnValue:
     """Handle a party's yes/no answer in a mediation by calling `record_answer`, unless the proposed mediator or
     agreement changed since the page was loaded. `consequences` says what to confirm first for ``yes`` or ``no``.
     """
@@ -257,14 +260,14 @@ def _handle_yes_no_answer(
 
 @bp.post("/mediations/<token>/mediator")
 @allow("mediation.speak")
-def answer_mediator(token: str) -> Any:
+def answer_mediator(token: str) -> ResponseReturnValue:
     """Accept or reject the proposed mediator."""
     return _handle_yes_no_answer(token, actions.answer_mediator, no=_(_MEDIATOR_LEAVES))
 
 
 @bp.post("/mediations/<token>/consent")
 @allow("mediation.speak")
-def consent_to_mediator(token: str) -> Any:
+def consent_to_mediator(token: str) -> ResponseReturnValue:
     """Pass the applicant's request to a mediator."""
     form = forms.Consent(holders=_list_mediators(queries.case(get_actor(), token).mediation.place_id))
     return _handle_case_form(
@@ -279,7 +282,7 @@ def consent_to_mediator(token: str) -> Any:
 
 @bp.post("/mediations/<token>/in-person")
 @allow("mediation.speak")
-def record_in_person(token: str) -> Any:
+def record_in_person(token: str) -> ResponseReturnValue:
     """Record what the parties told the mediator in person."""
     return _handle_yes_no_answer(
         token, negotiation_actions.record_in_person, yes=_(_ANSWER_FINAL), no=_(_ANSWER_FINAL)
@@ -288,7 +291,7 @@ def record_in_person(token: str) -> Any:
 
 @bp.post("/mediations/<token>/recuse")
 @allow("mediation.speak")
-def recuse_mediator(token: str) -> Any:
+def recuse_mediator(token: str) -> ResponseReturnValue:
     """Recuse the current user as mediator of the case."""
     return handle_form(
         None,
@@ -301,7 +304,7 @@ def recuse_mediator(token: str) -> Any:
 
 @bp.post("/mediations/<token>/say")
 @allow("mediation.speak")
-def say_in_mediation(token: str) -> Any:
+def say_in_mediation(token: str) -> ResponseReturnValue:
     """Post a message to the other participants of a mediation."""
     form = forms.MessageForm()
     return _handle_case_form(
@@ -311,7 +314,7 @@ def say_in_mediation(token: str) -> Any:
 
 @bp.post("/mediations/<token>/sitting")
 @allow("mediation.speak")
-def sitting(token: str) -> Any:
+def sitting(token: str) -> ResponseReturnValue:
     """Announce the time and place of a mediation meeting."""
     form = forms.MeetingForm(prefix="at-")
     return _handle_case_form(
@@ -324,7 +327,7 @@ def sitting(token: str) -> Any:
 
 @bp.post("/mediations/<token>/agreement")
 @allow("mediation.speak")
-def draft_agreement(token: str) -> Any:
+def draft_agreement(token: str) -> ResponseReturnValue:
     """Submit the mediator's draft agreement for signing."""
     form = forms.Agreement(prefix="as-")
 
@@ -338,7 +341,7 @@ def draft_agreement(token: str) -> Any:
 
 @bp.post("/mediations/<token>/agreement/answer")
 @allow("mediation.speak")
-def answer_agreement(token: str) -> Any:
+def answer_agreement(token: str) -> ResponseReturnValue:
     """Sign the draft agreement, or reopen talks."""
     return _handle_yes_no_answer(
         token, negotiation_actions.answer_agreement, yes=_("双方都签了，协议就生效，不能单方面撤回。")
@@ -347,14 +350,14 @@ def answer_agreement(token: str) -> Any:
 
 @bp.post("/mediations/<token>/agreement/retract")
 @allow("mediation.speak")
-def retract_agreement(token: str) -> Any:
+def retract_agreement(token: str) -> ResponseReturnValue:
     """Take back the mediator's draft agreement, to correct it."""
     return _handle_case_form(token, lambda case, at: negotiation_actions.retract_draft(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/kept")
 @allow("mediation.speak")
-def answer_kept(token: str) -> Any:
+def answer_kept(token: str) -> ResponseReturnValue:
     """Record whether the current party considers the agreement performed."""
     return _handle_case_form(
         token,
@@ -365,7 +368,7 @@ def answer_kept(token: str) -> Any:
 
 @bp.post("/mediations/<token>/leave")
 @allow("mediation.speak")
-def leave_mediation(token: str) -> Any:
+def leave_mediation(token: str) -> ResponseReturnValue:
     """Withdraw from a mediation, which ends it."""
     return _handle_case_form(
         token, lambda case, at: negotiation_actions.leave(get_actor(), case, at), consequence=_(_CASE_ENDS)
@@ -374,7 +377,7 @@ def leave_mediation(token: str) -> Any:
 
 @bp.post("/mediations/<token>/fail")
 @allow("mediation.speak")
-def fail_mediation(token: str) -> Any:
+def fail_mediation(token: str) -> ResponseReturnValue:
     """End a mediation without agreement, as its mediator."""
     form = forms.Failure(prefix="no-")
     return _handle_case_form(

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import Response, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -48,7 +48,7 @@ def suggest_category(place: str) -> Response:
 
 @bp.post("/matters/<code>/category")
 @allow("matter.reply")
-def change_category(code: str) -> Any:
+def change_category(code: str) -> ResponseReturnValue:
     """Correct the category of the visitor's own report."""
     form = CategoryForm(duties=duty_list_queries.duties(queries.by_code(code).home))
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.problem_reports import funding_actions, urgent_actions
@@ -25,7 +25,7 @@ from micro_projects.web.preview import publish
 
 @bp.post("/matters/<code>/price")
 @allow("matter.price")
-def price(code: str) -> Any:
+def price(code: str) -> ResponseReturnValue:
     """Mark a service request as needing funding."""
     form = Reason(prefix="price-")
     return handle_request_form(
@@ -40,19 +40,19 @@ def price(code: str) -> Any:
 
 @bp.post("/matters/<code>/urgent")
 @allow("proposal.urge")
-def urgent(code: str) -> Any:
+def urgent(code: str) -> ResponseReturnValue:
     """Order an urgent project for a service request that cannot wait for the vote."""
     return _handle_urgent_form(code, urgent_actions.order)
 
 
 @bp.post("/matters/<code>/urgent/request")
 @allow("matter.request_urgent")
-def request_urgent_project(code: str) -> Any:
+def request_urgent_project(code: str) -> ResponseReturnValue:
     """Ask the officers to approve an urgent project."""
     return _handle_urgent_form(code, urgent_actions.request_approval)
 
 
-def _handle_urgent_form(code: str, action: Callable[..., object]) -> Any:
+def _handle_urgent_form(code: str, action: Callable[..., object]) -> ResponseReturnValue:
     """Pass the details of an urgent project to the action that requests or orders it."""
     form = UrgentProjectForm(prefix="urgent-")
 
@@ -66,7 +66,7 @@ def _handle_urgent_form(code: str, action: Callable[..., object]) -> Any:
 
 @bp.post("/matters/<code>/urgent/decline")
 @allow("proposal.urge")
-def decline_urgent_project(code: str) -> Any:
+def decline_urgent_project(code: str) -> ResponseReturnValue:
     """Decline a worker's request for an urgent project."""
     form = Reason(prefix="decline-")
     return handle_request_form(
@@ -81,7 +81,7 @@ def decline_urgent_project(code: str) -> Any:
 
 @bp.post("/matters/<code>/propose")
 @allow("matter.propose")
-def propose(code: str) -> Any:
+def propose(code: str) -> ResponseReturnValue:
     """Create a draft proposal from a service request and redirect to its edit page."""
     return handle_form(
         None,

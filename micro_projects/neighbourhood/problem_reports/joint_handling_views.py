@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from flask.typing import ResponseReturnValue
 
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.duty_lists import queries as duty_list_queries
@@ -21,7 +21,7 @@ from micro_projects.web.context import get_actor
 
 @bp.post("/matters/<code>/sort")
 @allow("matter.sort")
-def sort(code: str) -> Any:
+def sort(code: str) -> ResponseReturnValue:
     """Classify a service request under a duty list line."""
     form = ClassifyForm(prefix="sort-", duties=duty_list_queries.duties(queries.by_code(code).home))
     return handle_request_form(
@@ -37,7 +37,7 @@ def sort(code: str) -> Any:
 
 @bp.post("/matters/<code>/help")
 @allow("matter.ask_help")
-def ask_help(code: str) -> Any:
+def ask_help(code: str) -> ResponseReturnValue:
     """Ask another level to assist with a service request."""
     form = RequestAssistanceForm(prefix="help-", levels=LEVELS)
     return handle_request_form(
@@ -53,7 +53,7 @@ def ask_help(code: str) -> Any:
 
 @bp.post("/matters/<code>/part")
 @allow("matter.do_part")
-def do_part(code: str) -> Any:
+def do_part(code: str) -> ResponseReturnValue:
     """Submit an assisting level's report of its work."""
     form = AssistanceReportForm(prefix="part-")
     return handle_request_form(

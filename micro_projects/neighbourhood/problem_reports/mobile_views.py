@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
+
+from flask.typing import ResponseReturnValue
 
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.problem_reports import mobile_pages
@@ -17,14 +18,14 @@ from micro_projects.web.optimistic_lock import require_unchanged
 
 @bp.get("/supervise/matters/<code>")
 @allow("matter.answer")
-def phone_answer(code: str) -> Any:
+def phone_answer(code: str) -> ResponseReturnValue:
     """Show the mobile answer form for a service request."""
     return mobile_pages.page(queries.by_code(code), get_actor())
 
 
 @bp.post("/supervise/matters/<code>")
 @allow("matter.answer")
-def send_answer(code: str) -> Any:
+def send_answer(code: str) -> ResponseReturnValue:
     """Receive an answer from a mobile phone, possibly written offline."""
     service_request = queries.by_code(code)
     form = Answer()

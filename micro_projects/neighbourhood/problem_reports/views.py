@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import make_response, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
 from micro_projects.community.people.roll.search import Hit
@@ -35,7 +36,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/c/<place>/matters/new")
 @allow("matter.report")
-def trouble(place: str) -> Any:
+def trouble(place: str) -> ResponseReturnValue:
     """Show the form for reporting a neighbourhood problem."""
     community = place_queries.community(place)
     line = request.args.get("line", "")
@@ -47,7 +48,7 @@ def trouble(place: str) -> Any:
 
 @bp.post("/c/<place>/matters/new")
 @allow("matter.report")
-def trouble_post(place: str) -> Any:
+def trouble_post(place: str) -> ResponseReturnValue:
     """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
     community = place_queries.community(place)
     signed_in = get_actor_or_none() is not None
@@ -62,12 +63,12 @@ def trouble_post(place: str) -> Any:
 
 @bp.post("/c/<place>/matters/where")
 @allow("matter.report")
-def where(place: str) -> Any:
+def where(place: str) -> ResponseReturnValue:
     """Re-render the report form with the clicked map position marked."""
     return _render_after_map_click(place_queries.community(place))
 
 
-def _render_after_map_click(community: Place) -> Any:
+def _render_after_map_click(community: Place) -> ResponseReturnValue:
     """Re-render the report form after a map click, preserving any uploaded photo."""
     form = _build_report_form(community)
     form.press(map_queries.in_force(community.id))
@@ -79,7 +80,7 @@ def _render_after_map_click(community: Place) -> Any:
     return _render_report_page(community, form)
 
 
-def _submit_report(community: Place, form: ProblemReportForm) -> Any:
+def _submit_report(community: Place, form: ProblemReportForm) -> ResponseReturnValue:
     """Validate the report form, create the service request and redirect to it."""
     by = get_actor_or_none()
     guest = form.stranger(get_actor_or_none() is not None)
@@ -133,7 +134,7 @@ def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
     )
 
 
-def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> Any:
+def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> ResponseReturnValue:
     """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
     map_ = map_queries.in_force(community.id)
     spot = form.spot().at
@@ -160,7 +161,7 @@ def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = 
 
 @bp.post("/matters/<code>/also")
 @allow("matter.report")
-def also(code: str) -> Any:
+def also(code: str) -> ResponseReturnValue:
     """Add the current visitor as a reporter of an existing problem ("me too")."""
     by = get_actor_or_none()
 

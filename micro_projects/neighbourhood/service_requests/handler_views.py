@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import make_response, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.neighbourhood.blueprint import bp
@@ -26,7 +27,7 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 
 @bp.post("/matters/<code>/answer")
 @allow("matter.answer")
-def answer(code: str) -> Any:
+def answer(code: str) -> ResponseReturnValue:
     """Submit the handler's answer to a service request, or a progress update."""
     form = Answer()
 
@@ -50,7 +51,7 @@ def answer(code: str) -> Any:
 
 @bp.post("/matters/<code>/return")
 @allow("matter.return")
-def send_back(code: str) -> Any:
+def send_back(code: str) -> ResponseReturnValue:
     """Send a service request one level up, with a reason."""
     form = Reason(prefix="back-")
     return handle_request_form(
@@ -65,7 +66,7 @@ def send_back(code: str) -> Any:
 
 @bp.post("/matters/<code>/pass-on")
 @allow("matter.pass_on")
-def pass_on(code: str) -> Any:
+def pass_on(code: str) -> ResponseReturnValue:
     """Pass a service request to the contractor for repair."""
     form = Reason(prefix="on-")
     return handle_request_form(
@@ -78,7 +79,7 @@ def pass_on(code: str) -> Any:
 
 @bp.post("/matters/<code>/join")
 @allow("matter.join")
-def join(code: str) -> Any:
+def join(code: str) -> ResponseReturnValue:
     """Merge a service request into a duplicate."""
     form = Join(others=queries.others_open(queries.by_code(code)))
     return handle_request_form(
@@ -93,7 +94,7 @@ def join(code: str) -> Any:
 
 def handle_request_form(
     code: str, name: str, form: Any, do: Callable[[ServiceRequest, datetime], None], *, public: bool = True
-) -> Any:
+) -> ResponseReturnValue:
     """Handle one form submission on a service request by calling `do` in a write transaction.
 
     With `public`, the log entries are previewed first. Errors re-render the page with the form under `name`.
@@ -114,7 +115,7 @@ def handle_request_form(
     )
 
 
-def _render_request_page(code: str, **context: Any) -> Any:
+def _render_request_page(code: str, **context: Any) -> str:
     """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template(
         "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now(), **context)
@@ -123,7 +124,7 @@ def _render_request_page(code: str, **context: Any) -> Any:
 
 @bp.post("/matters/<code>/show")
 @allow("matter.show")
-def show(code: str) -> Any:
+def show(code: str) -> ResponseReturnValue:
     """Publish the unreviewed text of a reporter without an account."""
     return handle_request_form(
         code,
@@ -136,7 +137,7 @@ def show(code: str) -> Any:
 
 @bp.post("/matters/<code>/contact")
 @allow("matter.reveal")
-def reveal(code: str) -> Any:
+def reveal(code: str) -> ResponseReturnValue:
     """Show the reporter's contact details to the handler; the access is audited."""
     return handle_form(
         None,

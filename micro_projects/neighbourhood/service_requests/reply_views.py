@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.neighbourhood.blueprint import bp
@@ -33,14 +34,14 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/matters/follow")
 @allow("matter.follow")
-def follow() -> Any:
+def follow() -> str:
     """Show the form for entering a tracking code."""
     return render_template("neighbourhood/follow.html", form=TrackingCodeForm(formdata=None))
 
 
 @bp.post("/matters/follow")
 @allow("matter.follow")
-def follow_post() -> Any:
+def follow_post() -> ResponseReturnValue:
     """Check a tracking code, remember it in the session and redirect to its service request."""
     form = TrackingCodeForm()
     if not form.validate():
@@ -57,7 +58,7 @@ def follow_post() -> Any:
 
 @bp.post("/matters/leave")
 @allow("matter.follow")
-def leave() -> Any:
+def leave() -> ResponseReturnValue:
     """Forget the tracking code on a shared device; for an anonymous visitor, clear the whole session."""
     if get_actor_or_none() is None:
         return sign_out_and_redirect(url_for("neighbourhood.follow"))
@@ -67,7 +68,7 @@ def leave() -> Any:
 
 @bp.post("/matters/<code>/reply")
 @allow("matter.reply")
-def reply(code: str) -> Any:
+def reply(code: str) -> ResponseReturnValue:
     """Submit the reporter's reply on whether the problem is solved."""
     form = reply_form(queries.by_code(code))
 
@@ -88,7 +89,7 @@ def reply(code: str) -> Any:
     )
 
 
-def _render_request_page(code: str, **context: Any) -> Any:
+def _render_request_page(code: str, **context: Any) -> str:
     """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template(
         "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now(), **context)

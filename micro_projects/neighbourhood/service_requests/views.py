@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
 from micro_projects.community.places import queries as place_queries
@@ -34,7 +35,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/matters/<code>")
 @allow("matter.read")
-def matter(code: str) -> Any:
+def matter(code: str) -> str:
     """Show a service request with its status and history."""
     return render_template(
         "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now())
@@ -43,7 +44,7 @@ def matter(code: str) -> Any:
 
 @bp.get("/c/<place>/matters")
 @allow("matter.read")
-def of_place(place: str) -> Any:
+def of_place(place: str) -> str:
     """List a community's service requests with outcome statistics."""
     community = place_queries.community(place)
     status_filter = request.args.get("show", "")
@@ -63,7 +64,7 @@ def of_place(place: str) -> Any:
 
 @bp.get("/projects/<code>/matters")
 @allow("matter.read")
-def of_project(code: str) -> Any:
+def of_project(code: str) -> str:
     """List the service requests about one project."""
     project = project_queries.project(code)
     status_filter = request.args.get("show", "")
@@ -77,7 +78,7 @@ def of_project(code: str) -> Any:
 
 @bp.get("/matters/mine")
 @allow("matter.mine")
-def mine() -> Any:
+def mine() -> str:
     """List the current user's own service requests."""
     rows = page_queries.of_reporter(get_actor().id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
@@ -89,7 +90,7 @@ def mine() -> Any:
 
 @bp.get("/matters/new")
 @allow("matter.report")
-def report() -> Any:
+def report() -> ResponseReturnValue:
     """Show the form for reporting a problem with a project."""
     project = _get_requested_project()
     return _render_report_page(
@@ -99,7 +100,7 @@ def report() -> Any:
 
 @bp.post("/matters/new")
 @allow("matter.report")
-def report_post() -> Any:
+def report_post() -> ResponseReturnValue:
     """Submit a report about a project. Anonymous reports are rate limited by IP address."""
     project = _get_requested_project()
     signed_in = get_actor_or_none() is not None
@@ -111,7 +112,7 @@ def report_post() -> Any:
     return _submit_report(project.code, _build_report_form(project))
 
 
-def _submit_report(project_code: str, form: forms.Report) -> Any:
+def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue:
     """Validate the report form, create the service request and redirect to it."""
     by = get_actor_or_none()
     guest = form.stranger(get_actor_or_none() is not None)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
@@ -42,7 +42,7 @@ def load_sole_community() -> None:
 
 @bp.get("/start/community")
 @allow("founding.found")
-def show_wizard() -> Any:
+def show_wizard() -> ResponseReturnValue:
     """Show the wizard's first step to whoever entered the setup code."""
     if queries.is_founded() or not setup_code.is_open():
         return redirect(url_for("founding.start"))
@@ -51,7 +51,7 @@ def show_wizard() -> Any:
 
 @bp.post("/start/community")
 @allow("founding.found")
-def submit_wizard() -> Any:
+def submit_wizard() -> ResponseReturnValue:
     """Move one step forward or back, or create the community. Hidden fields carry the other steps' answers."""
     require(not queries.is_founded(), ALREADY)
     require(setup_code.is_open(), NOT_OPEN)
@@ -127,7 +127,7 @@ def show_duties(place: str) -> str:
 
 @bp.route("/c/<place>/settings", methods=["GET", "POST"])
 @allow("founding.edit_settings")
-def edit_settings(place: str) -> Any:
+def edit_settings(place: str) -> ResponseReturnValue:
     """Show and save a community's settings."""
     community = place_queries.community(place)
     by = get_actor()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import abort
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import require, require_found
@@ -19,7 +18,7 @@ from micro_projects.web.pdf.documents import Document
 
 @bp.get("/proposals/<code>/conditions/<kind>.pdf")
 @allow("proposal.read")
-def promise_sheet(code: str, kind: str) -> Any:
+def promise_sheet(code: str, kind: str) -> ResponseReturnValue:
     """Download a blank consent or maintenance commitment form for a proposal as PDF."""
     if kind not in WRITTEN:
         abort(404)

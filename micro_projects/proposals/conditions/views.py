@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
@@ -45,7 +46,7 @@ SHOWN = {
 
 @bp.get("/c/<place>/<cycle:year>/conditions")
 @allow("proposal.read")
-def cycle_conditions(place: str, year: Slug) -> Any:
+def cycle_conditions(place: str, year: Slug) -> str:
     """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -64,7 +65,7 @@ def cycle_conditions(place: str, year: Slug) -> Any:
 
 @bp.get("/proposals/<code>/conditions")
 @allow("proposal.read")
-def conditions(code: str) -> Any:
+def conditions(code: str) -> str:
     """Show the status of a proposal's four ballot conditions and who must act by when."""
     actor = get_actor_or_none()
     details = page_queries.load_proposal_page(code)
@@ -91,7 +92,7 @@ def conditions(code: str) -> Any:
 
 @bp.get("/proposals/<code>/risk")
 @allow("proposal.read")
-def risk(code: str) -> Any:
+def risk(code: str) -> ResponseReturnValue:
     """Show a proposal's risk assessments, newest first."""
     return _render_risk_page(code)
 
@@ -127,7 +128,7 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
 
 @bp.get("/proposals/<code>/risk/assess")
 @allow("proposal.assess_risk")
-def assessing(code: str) -> Any:
+def assessing(code: str) -> ResponseReturnValue:
     """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
@@ -140,7 +141,7 @@ def assessing(code: str) -> Any:
 
 @bp.post("/proposals/<code>/risk/assess")
 @allow("proposal.assess_risk")
-def assess(code: str) -> Any:
+def assess(code: str) -> ResponseReturnValue:
     """Assess the risk of the version in force."""
     form = RiskForm()
     proposal = queries.by_code(code)
@@ -163,7 +164,7 @@ def assess(code: str) -> Any:
 
 @bp.post("/proposals/<code>/risk/confirm")
 @allow("proposal.assess_risk")
-def confirm_risk(code: str) -> Any:
+def confirm_risk(code: str) -> ResponseReturnValue:
     """Confirm that the newest risk assessment still applies."""
     proposal = queries.by_code(code)
 
@@ -190,7 +191,7 @@ def _render_assessment_form(code: str, form: Any, extra: Any = ()) -> str:
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
-def promise(code: str, promise_kind: str) -> Any:
+def promise(code: str, promise_kind: str) -> ResponseReturnValue:
     """Show the form for recording a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _render_promise_form(code, promise_kind, PROMISES[promise_kind]())
@@ -198,7 +199,7 @@ def promise(code: str, promise_kind: str) -> Any:
 
 @bp.post("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
-def promise_post(code: str, promise_kind: str) -> Any:
+def promise_post(code: str, promise_kind: str) -> ResponseReturnValue:
     """Record a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form = PROMISES[promise_kind]()
@@ -266,7 +267,7 @@ def _render_promise_form(code: str, kind: str, form: Any, extra: Any = ()) -> st
 
 @bp.route("/proposals/<code>/conditions/<promise_kind>/not-applicable", methods=["GET", "POST"])
 @allow("proposal.condition")
-def record_not_applicable(code: str, promise_kind: str) -> Any:
+def record_not_applicable(code: str, promise_kind: str) -> ResponseReturnValue:
     """Show and handle the form that answers a condition with "not applicable"."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     proposal = queries.by_code(code)
@@ -292,7 +293,7 @@ def record_not_applicable(code: str, promise_kind: str) -> Any:
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
-def taking_back(code: str, promise_kind: str) -> Any:
+def taking_back(code: str, promise_kind: str) -> ResponseReturnValue:
     """Show the form for revoking a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _render_revocation_form(code, promise_kind, TakeBackForm())
@@ -300,7 +301,7 @@ def taking_back(code: str, promise_kind: str) -> Any:
 
 @bp.post("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
-def take_back(code: str, promise_kind: str) -> Any:
+def take_back(code: str, promise_kind: str) -> ResponseReturnValue:
     """Revoke the newest consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form = TakeBackForm()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.places import map_queries
@@ -26,14 +27,14 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.get("/proposals/<code>/point")
 @allow("proposal.set_point")
-def point(code: str) -> Any:
+def point(code: str) -> ResponseReturnValue:
     """Show the clickable map and grid list for a proposal."""
     return _render_location_page(PointForm(), code)
 
 
 @bp.post("/proposals/<code>/point")
 @allow("proposal.set_point")
-def set_point(code: str) -> Any:
+def set_point(code: str) -> ResponseReturnValue:
     """Save a proposal's map position."""
     form = PointForm()
     details = page_queries.load_proposal_page(code)

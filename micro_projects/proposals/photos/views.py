@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import rules as file_rules
 from micro_projects.kernel.refusal import Refused, require, require_found
@@ -26,14 +26,14 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/proposals/<code>/photos")
 @allow("proposal.add_photo")
-def photos(code: str) -> Any:
+def photos(code: str) -> ResponseReturnValue:
     """Show the author a proposal's photos and the upload form."""
     return _render_photos_page(ProposalPhotoForm(formdata=None), code)
 
 
 @bp.post("/proposals/<code>/photos")
 @allow("proposal.add_photo")
-def add_photo(code: str) -> Any:
+def add_photo(code: str) -> ResponseReturnValue:
     """Upload a photo to a proposal."""
     form = ProposalPhotoForm()
 
@@ -55,7 +55,7 @@ def add_photo(code: str) -> Any:
 @bp.post("/proposals/<code>/photos/<int:number>/remove")
 @allow("proposal.remove_photo")
 @ask_first(REMOVAL_IS_FINAL)
-def remove_photo(code: str, number: int) -> Any:
+def remove_photo(code: str, number: int) -> ResponseReturnValue:
     """Remove a photo from a proposal."""
     forget_submissions()
     return handle_form(

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
 from urllib.parse import urlencode
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -21,7 +21,7 @@ from micro_projects.web.context import now
 
 @bp.get("/c/<place>/pool")
 @allow("proposal.read")
-def pool(place: str) -> Any:
+def pool(place: str) -> str:
     """List the proposals that wait for the next batch."""
     community = place_queries.community(place)
     rows = queries.list_pooled(community.id, paging.after_id(), paging.SIZE + 1)
@@ -39,7 +39,7 @@ def pool(place: str) -> Any:
 
 @bp.get("/c/<place>/propose")
 @allow("proposal.read")
-def propose(place: str) -> Any:
+def propose(place: str) -> ResponseReturnValue:
     """Redirect to the proposal form or, before the community's first cycle, to the page that explains why not."""
     cycle = cycle_queries.find_for_new_proposal(place_queries.community(place).id, now())
     if cycle is None or cycle.pack_hash is None:
@@ -48,7 +48,7 @@ def propose(place: str) -> Any:
 
 
 @bp.before_app_request
-def redirect_pool_code() -> Any:
+def redirect_pool_code() -> ResponseReturnValue:
     """Keep shared links and open forms working after a batch has renumbered a pooled proposal."""
     arguments = request.view_args or {}
     code = str(arguments.get("code", ""))

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
@@ -32,14 +33,14 @@ from micro_projects.web.preview import publish
 
 @bp.get("/proposals/<code>/screening")
 @allow("proposal.screening")
-def screening(code: str) -> Any:
+def screening(code: str) -> ResponseReturnValue:
     """Show a proposal's screening page with the forms available to the user."""
     return _render_screening_page(code, PrepareForm(), ReviewForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
 @allow("proposal.prepare_screening")
-def prepare(code: str) -> Any:
+def prepare(code: str) -> ResponseReturnValue:
     """Save a worker's screening notes."""
     form = PrepareForm()
     proposal = queries.by_code(code)
@@ -64,7 +65,7 @@ def prepare(code: str) -> Any:
 
 @bp.post("/proposals/<code>/screening")
 @allow("proposal.screen")
-def screen(code: str) -> Any:
+def screen(code: str) -> ResponseReturnValue:
     """Submit the officer's screening decision (P4)."""
     form = ReviewForm()
     proposal = queries.by_code(code)
@@ -123,14 +124,14 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
 
 @bp.get("/proposals/<code>/decision")
 @allow("proposal.decide")
-def decision(code: str) -> Any:
+def decision(code: str) -> ResponseReturnValue:
     """Show the approval form for a selected proposal and anything that blocks it (P14)."""
     return _render_decision_page(code, DecisionForm())
 
 
 @bp.post("/proposals/<code>/decision")
 @allow("proposal.decide")
-def decide(code: str) -> Any:
+def decide(code: str) -> ResponseReturnValue:
     """Approve or refuse a selected proposal (P14)."""
     form = DecisionForm()
     proposal = queries.by_code(code)

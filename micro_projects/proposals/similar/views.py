@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections import deque
 from time import monotonic
-from typing import Any
 
 from flask import current_app, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.text import clean_line, clean_paragraphs
@@ -28,7 +28,7 @@ LEAST_TYPED = 2
 
 @bp.get("/c/<place>/proposals/similar")
 @allow("proposal.read_draft")
-def similar(place: str) -> Any:
+def similar(place: str) -> ResponseReturnValue:
     """Render the proposals similar to the title ``q`` and ``problem``, excluding the draft ``but``. Rate limited."""
     community = place_queries.place(place)
     actor = get_actor()

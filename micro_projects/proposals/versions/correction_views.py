@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.blueprint import bp
@@ -23,7 +23,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.get("/proposals/<code>/correct")
 @allow("proposal.correct")
-def correcting(code: str) -> Any:
+def correcting(code: str) -> ResponseReturnValue:
     """Show the correction form, prefilled with the current text."""
     details = page_queries.load_proposal_page(code)
     form = ProposalTextForm(formdata=None)
@@ -34,7 +34,7 @@ def correcting(code: str) -> Any:
 
 @bp.post("/proposals/<code>/correct")
 @allow("proposal.correct")
-def correct(code: str) -> Any:
+def correct(code: str) -> ResponseReturnValue:
     """Save a correction to a submitted proposal."""
     form = ProposalTextForm()
     form.leave_open(proposal_rules.list_open_fields(queries.by_code(code)))

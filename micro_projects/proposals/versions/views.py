@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request
 
 from micro_projects.kernel.refusal import require
@@ -17,7 +15,7 @@ from micro_projects.web.access import allow
 
 @bp.get("/proposals/<code>/versions")
 @allow("proposal.read")
-def versions(code: str) -> Any:
+def versions(code: str) -> str:
     """List a proposal's versions and compare ``old`` with ``new``; by default the newest two."""
     details = page_queries.load_proposal_page(code)
     lines = queries.list_versions(details.proposal.id)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 from tempfile import TemporaryFile
-from typing import Any
 
 from flask import Response, render_template, send_file
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
@@ -75,7 +75,7 @@ def export_archive(code: str) -> Response:
 
 @bp.post("/projects/<code>/dossier")
 @allow("audit.unmask")
-def export_protected_archive(code: str) -> Any:
+def export_protected_archive(code: str) -> ResponseReturnValue:
     """Send an auditor the dossier with its protected attachments, recording the access to each."""
     project = project_queries.project(code)
     form = Unmask()

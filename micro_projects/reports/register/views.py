@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -34,7 +33,7 @@ STATUSES = {
 
 @bp.get("/reports/findings")
 @allow("reports.read")
-def open_register() -> Any:
+def open_register() -> ResponseReturnValue:
     """Redirect to the register of the user's area."""
     return redirect(url_for("reports.show_register", place=find_own_area().code))
 

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.extensions import outage_deadlines
@@ -38,7 +39,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/audits")
 @allow("audits.read")
-def audits() -> Any:
+def audits() -> str:
     """Show the public list of audits."""
     rows = queries.listed("", paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, lambda row: row.audit.id)
@@ -54,7 +55,7 @@ def audits() -> Any:
 
 @bp.get("/audits/new")
 @allow("audit.open")
-def new() -> Any:
+def new() -> ResponseReturnValue:
     """Show the form for opening an audit."""
     return _render_new_page(_build_open_form())
 
@@ -65,7 +66,9 @@ def _build_open_form() -> forms.OpenAuditForm:
     return forms.OpenAuditForm(places=list(place_queries.choices(areas, get_place_name).items()))
 
 
-def _render_new_page(form: forms.OpenAuditForm, refused: Refused | None = None, status: int = 200) -> Any:
+def _render_new_page(
+    form: forms.OpenAuditForm, refused: Refused | None = None, status: int = 200
+) -> ResponseReturnValue:
     """Return the new-audit page with any error, and the HTTP status."""
     return render_template(
         "supervision/audits/new.html", form=form, extra=format_refusal_lines(refused)
@@ -74,7 +77,7 @@ def _render_new_page(form: forms.OpenAuditForm, refused: Refused | None = None, 
 
 @bp.post("/audits/new")
 @allow("audit.open")
-def open_audit() -> Any:
+def open_audit() -> ResponseReturnValue:
     """Open an audit from the submitted form, after previewing what will be published."""
     form = _build_open_form()
     return handle_form(
@@ -97,7 +100,7 @@ def open_audit() -> Any:
 
 @bp.get("/audits/<code>")
 @allow("audits.read")
-def audit(code: str) -> Any:
+def audit(code: str) -> ResponseReturnValue:
     """Show an audit's page."""
     return _render_audit_page(queries.audit(code))
 
@@ -123,7 +126,7 @@ KINDS = {
 
 def _render_audit_page(
     audit_row: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200
-) -> Any:
+) -> ResponseReturnValue:
     """Return an audit's page with the forms the current user may use, and the HTTP status.
 
     `form` and `refused` redisplay a failed submission.
@@ -219,7 +222,7 @@ def _build_follow_up_forms(audit_row: Audit, form: Any, is_auditor: bool) -> dic
     }
 
 
-def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> ResponseReturnValue:
     """Process a form by running `action` on the audit, previewing anything it publishes, then redirect to the audit."""
     audit_row = queries.audit(code)
     return handle_form(
@@ -231,7 +234,7 @@ def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime],
     )
 
 
-def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> ResponseReturnValue:
     """Process a form by running `action` on the audit with this code and redirect to it.
 
     Rejects the submission if the draft report changed after the page was shown.
@@ -247,7 +250,7 @@ def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime],
 
 @bp.post("/audits/<code>/extend")
 @allow("audit.extend")
-def extend(code: str) -> Any:
+def extend(code: str) -> ResponseReturnValue:
     """Process the form that extends an audit's term."""
     form = forms.Extend()
     return _handle_audit_form(
@@ -257,7 +260,7 @@ def extend(code: str) -> Any:
 
 @bp.post("/audits/<code>/samples")
 @allow("audit.sample")
-def draw(code: str) -> Any:
+def draw(code: str) -> ResponseReturnValue:
     """Draw a random sample for an audit. There is no preview, so nobody can see a sample and then abandon it."""
     form = forms.Sample()
     audit_row = queries.audit(code)
@@ -274,7 +277,7 @@ def draw(code: str) -> Any:
 
 @bp.post("/audits/<code>/hear")
 @allow("audit.hear")
-def hear(code: str) -> Any:
+def hear(code: str) -> ResponseReturnValue:
     """Process the form that sends the draft report for comment."""
     form = forms.DraftReportForm()
     return _handle_audit_form(
@@ -286,14 +289,14 @@ def hear(code: str) -> Any:
 
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
-def resume(code: str) -> Any:
+def resume(code: str) -> ResponseReturnValue:
     """Withdraw the audit's draft report and reopen the audit."""
     return _handle_draft_form(code, None, lambda audit_row, at: actions.resume(get_actor(), audit_row, at))
 
 
 @bp.post("/audits/<code>/respond")
 @allow("audit.respond")
-def respond(code: str) -> Any:
+def respond(code: str) -> ResponseReturnValue:
     """Process an audited staff member's response to the draft report."""
     form = forms.Respond()
     return _handle_draft_form(
@@ -303,7 +306,7 @@ def respond(code: str) -> Any:
 
 @bp.post("/audits/<code>/report")
 @allow("audit.report")
-def report(code: str) -> Any:
+def report(code: str) -> ResponseReturnValue:
     """Process the form that publishes the audit report."""
     form = forms.Report()
     return _handle_draft_form(
@@ -313,7 +316,7 @@ def report(code: str) -> Any:
 
 @bp.post("/audits/<code>/end")
 @allow("audit.end")
-def end(code: str) -> Any:
+def end(code: str) -> ResponseReturnValue:
     """Process the form that ends an audit without a report."""
     form = forms.End()
     return _handle_audit_form(
@@ -323,7 +326,7 @@ def end(code: str) -> Any:
 
 @bp.post("/audits/<code>/follow-ups/<finding>")
 @allow("audit.set_follow_up")
-def set_follow_up(code: str, finding: str) -> Any:
+def set_follow_up(code: str, finding: str) -> ResponseReturnValue:
     """Process the form that schedules a follow-up check of a closed finding."""
     form = forms.SetFollowUp()
 
@@ -338,7 +341,7 @@ def set_follow_up(code: str, finding: str) -> Any:
 
 @bp.post("/audits/<code>/looks/<int:look>")
 @allow("audit.follow_up")
-def look(code: str, look: int) -> Any:
+def look(code: str, look: int) -> ResponseReturnValue:
     """Process the form that records the result of a follow-up check."""
     form = forms.FollowUpResultForm()
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.kernel.refusal import Refused, require_found
@@ -21,7 +20,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/audits/<code>/papers/new")
 @allow("audit.write_paper")
-def paper(code: str) -> Any:
+def paper(code: str) -> ResponseReturnValue:
     """Show the working paper form; ``?sample=&rank=`` selects a sampled item."""
     return _render_paper_page(queries.audit(code), _build_paper_form())
 
@@ -70,7 +69,7 @@ def _render_paper_page(audit: Audit, form: forms.Paper, refused: Refused | None 
 
 @bp.post("/audits/<code>/papers/new")
 @allow("audit.write_paper")
-def write_paper(code: str) -> Any:
+def write_paper(code: str) -> ResponseReturnValue:
     """Save a submitted working paper and redirect to the audit."""
     form = _build_paper_form()
     audit = queries.audit(code)
@@ -94,7 +93,7 @@ def write_paper(code: str) -> Any:
 
 @bp.get("/audits/<code>/papers")
 @allow("audit.read")
-def papers(code: str) -> Any:
+def papers(code: str) -> str:
     """Show all of an audit's working papers to an auditor, for printing."""
     audit = queries.audit(code)
     require_found(audit if queries.is_independent_auditor(get_actor(), audit) else None, rules.NOT_IN_SCOPE)

@@ -7,6 +7,7 @@ import io
 from typing import Any
 
 from flask import Response, render_template, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.cycles.ruleset.definition import KINDS
@@ -34,7 +35,7 @@ COLUMNS = (
 
 @bp.get("/solved")
 @allow("evaluation.read")
-def rates() -> Any:
+def rates() -> str:
     """Show how many projects residents judged solved, grouped by the ``by`` argument."""
     by = request.args.get("by", "")
     by = by if by in BY else "kind"
@@ -54,7 +55,7 @@ def rates() -> Any:
 
 @bp.get("/solved.csv")
 @allow("evaluation.read")
-def rates_file() -> Any:
+def rates_file() -> ResponseReturnValue:
     """Send the published figures of all closed evaluations as CSV."""
     output = io.StringIO(newline="")
     writer = csv.writer(output)

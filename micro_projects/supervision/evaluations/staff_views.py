@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 from functools import partial
-from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person, RollEntry
@@ -43,17 +43,19 @@ def _load_permitted_evaluation(code: str) -> tuple[Project, Evaluation]:
 
 @bp.get("/projects/<code>/evaluation/asked")
 @allow("evaluation.record")
-def asked(code: str) -> Any:
+def asked(code: str) -> ResponseReturnValue:
     """List the invited residents, with masked names, and whether each has answered."""
     return _render_invitees_by_code(code)
 
 
-def _render_invitees_by_code(code: str, refused: Refused | None = None) -> Any:
+def _render_invitees_by_code(code: str, refused: Refused | None = None) -> ResponseReturnValue:
     """Check permission and return the invitee list page for project `code`, with any error."""
     return _render_invitees(*_load_permitted_evaluation(code), refused)
 
 
-def _render_invitees(project: Project, evaluation: Evaluation, refused: Refused | None) -> Any:
+def _render_invitees(
+    project: Project, evaluation: Evaluation, refused: Refused | None
+) -> ResponseReturnValue:
     """Return the invitee list page with any error, and the HTTP status."""
     page = render_template(
         "supervision/evaluations/asked.html",
@@ -69,7 +71,7 @@ def _render_invitees(project: Project, evaluation: Evaluation, refused: Refused 
 
 @bp.post("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
-def next_call(code: str) -> Any:
+def next_call(code: str) -> ResponseReturnValue:
     """Assign the current user the next resident to phone and redirect to the call page."""
     project = project_queries.project(code)
     return handle_form(
@@ -82,12 +84,12 @@ def next_call(code: str) -> Any:
 
 @bp.get("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
-def call(code: str) -> Any:
+def call(code: str) -> ResponseReturnValue:
     """Show the call page: the assigned resident's phone number and the two questions."""
     return _render_call_page(code, Answer(formdata=None))
 
 
-def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -> Any:
+def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -> ResponseReturnValue:
     """Return the uncached page for phoning a resident about project `code`'s evaluation, or the invitee list if no
     call is assigned to the current user.
     """
@@ -120,7 +122,7 @@ def _read_submitted_rank() -> int | None:
 
 @bp.post("/projects/<code>/evaluation/call/note")
 @allow("evaluation.record")
-def note_call(code: str) -> Any:
+def note_call(code: str) -> ResponseReturnValue:
     """Record the outcome of a call and move on to the next resident."""
     project = project_queries.project(code)
     form = Answer()
@@ -148,7 +150,7 @@ def note_call(code: str) -> Any:
 
 @bp.post("/projects/<code>/evaluation/slips")
 @allow("evaluation.record")
-def slips(code: str) -> Any:
+def slips(code: str) -> ResponseReturnValue:
     """Send a PDF of questionnaires for invited residents who have not answered. It is not stored."""
     project, evaluation = _load_permitted_evaluation(code)
     recipients = queries.list_pending_invitees(evaluation.id) if evaluation.closed_at is None else []
@@ -164,14 +166,14 @@ def slips(code: str) -> Any:
 
 @bp.get("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
-def entering(code: str) -> Any:
+def entering(code: str) -> ResponseReturnValue:
     """Show the form for entering a paper questionnaire or an answer given at the counter."""
     return _render_entry_form(code, StaffAnswerForm(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
-def enter(code: str) -> Any:
+def enter(code: str) -> ResponseReturnValue:
     """Record one answer entered by staff and redirect to a blank form."""
     project = project_queries.project(code)
     form = StaffAnswerForm()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.hook_queries import list_recused_people
@@ -21,7 +20,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.get("/projects/<code>/evaluation")
 @allow("evaluation.read")
-def evaluation(code: str) -> Any:
+def evaluation(code: str) -> str:
     """Show a project's evaluation rounds and results, with the visitor's own status."""
     project = project_queries.project(code)
     by = get_actor_or_none()
@@ -40,14 +39,14 @@ def evaluation(code: str) -> Any:
 
 @bp.get("/projects/<code>/evaluate")
 @allow("evaluation.answer")
-def evaluate(code: str) -> Any:
+def evaluate(code: str) -> ResponseReturnValue:
     """Show the two-question evaluation form to a resident."""
     return _render_answer_form(project_queries.project(code), Answer(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluate")
 @allow("evaluation.answer")
-def answer(code: str) -> Any:
+def answer(code: str) -> ResponseReturnValue:
     """Record the resident's submitted answers and redirect to the evaluation page."""
     project = project_queries.project(code)
     form = Answer()

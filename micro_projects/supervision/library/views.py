@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import current_app, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -36,7 +37,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/library")
 @allow("library.read")
-def search(words: str = "") -> Any:
+def search(words: str = "") -> str:
     """Show past projects matching the ``q``, ``kind`` and ``place`` arguments, or the newest."""
     words = clean_line(request.args.get("q", "")[:MOST_TYPED])
     kind = request.args.get("kind", "")
@@ -98,12 +99,12 @@ def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str
 
 @bp.get("/library/<code>")
 @allow("library.read")
-def past(code: str) -> Any:
+def past(code: str) -> ResponseReturnValue:
     """Show a past project with its cost, verdict and lesson."""
     return _render_entry_page(code)
 
 
-def _render_entry_page(code: str, refused: Refused | None = None) -> Any:
+def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseReturnValue:
     """Return a past project's page with any error, and the HTTP status."""
     entry = queries.past(code)
     by = get_actor_or_none()
@@ -129,7 +130,7 @@ def _render_entry_page(code: str, refused: Refused | None = None) -> Any:
 
 @bp.get("/library/<code>/lesson")
 @allow("library.write_lesson")
-def lesson(code: str) -> Any:
+def lesson(code: str) -> ResponseReturnValue:
     """Show the form for writing or editing a project's lesson."""
     row = queries.past(code).past
     number = quantity(row.quantity) if row.quantity else None
@@ -161,7 +162,7 @@ def _get_lesson_version(row: PastProject) -> str:
 
 @bp.post("/library/<code>/lesson")
 @allow("library.write_lesson")
-def write_lesson(code: str) -> Any:
+def write_lesson(code: str) -> ResponseReturnValue:
     """Save and publish the submitted lesson, then redirect to the library entry."""
     form = Lesson()
 
@@ -181,7 +182,7 @@ def write_lesson(code: str) -> Any:
 
 @bp.post("/library/<code>/copy")
 @allow("library.copy")
-def copy(code: str) -> Any:
+def copy(code: str) -> ResponseReturnValue:
     """Create a draft proposal in the user's community from a past project and redirect to its editor."""
     row = queries.past(code).past
     by = get_actor()
@@ -198,7 +199,7 @@ def copy(code: str) -> Any:
 
 @bp.get("/c/<place>/costs")
 @allow("library.read")
-def costs(place: str) -> Any:
+def costs(place: str) -> ResponseReturnValue:
     """Return the price guidance HTML fragment that similar.js fetches while a proposal is typed."""
     title, wish = (request.args.get(name, "")[:MOST_TYPED] for name in ("title", "wish"))
     kind = request.args.get("kind", "")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Generator
-from typing import Any
 
 from flask import Flask, Response, current_app, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.batch import Slug
 from micro_projects.verification.evidence import bundle, queries
@@ -19,14 +19,14 @@ from micro_projects.web.downloads import save_as
 
 @bp.get("/evidence/<code>.zip")
 @allow("evidence.read")
-def of_project(code: str) -> Any:
+def of_project(code: str) -> ResponseReturnValue:
     """Stream the evidence bundle of a project or proposal."""
     return _send_bundle(code, code)
 
 
 @bp.get("/evidence/<place>/<cycle:year>.zip")
 @allow("evidence.read")
-def of_cycle(place: str, year: Slug) -> Any:
+def of_cycle(place: str, year: Slug) -> ResponseReturnValue:
     """Stream the evidence bundle of a community's cycle."""
     return _send_bundle(f"{place}/{year}", f"{place}-{year}")
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people.sign_in import sessions
@@ -51,7 +51,7 @@ def _build_ballot_urls(round_: Round) -> ChannelContext:
 
 @bp.get("/rounds/<code>/vote")
 @allow("ballot.cast")
-def vote(code: str) -> Any:
+def vote(code: str) -> ResponseReturnValue:
     """Show an empty ballot."""
     round_ = queries.round_or_404(code)
     return ballot_pages.render_ballot(round_, BallotForm(formdata=None), _build_channel_context(round_))
@@ -59,7 +59,7 @@ def vote(code: str) -> Any:
 
 @bp.post("/rounds/<code>/vote")
 @allow("ballot.cast")
-def review(code: str) -> Any:
+def review(code: str) -> ResponseReturnValue:
     """Filter, compare or review the submitted choices. Writes nothing."""
     round_ = queries.round_or_404(code)
     return ballot_pages.handle_ballot_step(round_, BallotForm(), _build_channel_context(round_))
@@ -97,7 +97,7 @@ def _try_fast_cast(code: str) -> Response | None:
 
 @bp.post("/rounds/<code>/ballot")
 @allow("ballot.cast", first=_try_fast_cast)
-def cast(code: str) -> Any:
+def cast(code: str) -> ResponseReturnValue:
     """Cast or replace the voter's ballot (until closing) and redirect to the receipt."""
     submission = SubmittedBallot.of(request.form)
     if submission.change:
@@ -114,7 +114,7 @@ def cast(code: str) -> Any:
 
 @bp.get("/rounds/<code>/ballot")
 @allow("ballot.cast")
-def was_cast(code: str) -> Any:
+def was_cast(code: str) -> ResponseReturnValue:
     """Show the receipt of the ballot just cast; redirect to the voter's status page if it was replaced or the round
     has closed.
     """
@@ -141,7 +141,7 @@ def _is_current_receipt(round_: Round, receipt: StoredReceipt) -> bool:
 
 @bp.get("/rounds/<code>/recorded")
 @allow("ballot.cast")
-def recorded(code: str) -> Any:
+def recorded(code: str) -> ResponseReturnValue:
     """Show whether a ballot is recorded in the voter's name, never its content."""
     round_ = queries.round_or_404(code)
     voter_status = queries.get_voter_status(round_.id, get_actor().id)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -35,7 +34,7 @@ FRAME = "voting/booths/booth_frame.html"
 
 @bp.get("/booth/<token>")
 @allow("ballot.cast_by_code")
-def tablet(token: str) -> Any:
+def tablet(token: str) -> ResponseReturnValue:
     """Show the tablet's start page and clear the previous voter's ticket and receipt."""
     return _render_start_page(booth_queries.tablet_or_404(token), BoothCode(formdata=None))
 
@@ -68,7 +67,7 @@ def _build_start_url(shift: BoothShift) -> str:
 
 @bp.post("/booth/<token>")
 @allow("ballot.cast_by_code")
-def tablet_typed(token: str) -> Any:
+def tablet_typed(token: str) -> ResponseReturnValue:
     """Check the one-time code typed on the tablet and, if it is valid, redirect to the ballot."""
     shift = booth_queries.tablet_or_404(token)
     form = BoothCode()
@@ -129,7 +128,7 @@ def _redirect_timed_out(token: str) -> Response:
 
 @bp.get("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
-def tablet_ballot(token: str) -> Any:
+def tablet_ballot(token: str) -> ResponseReturnValue:
     """Show an empty ballot on the tablet."""
     context = _load_ballot_context(token)
     if context is None:
@@ -139,7 +138,7 @@ def tablet_ballot(token: str) -> Any:
 
 @bp.post("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
-def tablet_step(token: str) -> Any:
+def tablet_step(token: str) -> ResponseReturnValue:
     """Filter, compare or review the choices on the tablet. Writes nothing."""
     context = _load_ballot_context(token)
     return (
@@ -151,7 +150,7 @@ def tablet_step(token: str) -> Any:
 
 @bp.post("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
-def tablet_cast(token: str) -> Any:
+def tablet_cast(token: str) -> ResponseReturnValue:
     """Cast the tablet's ballot, using up the one-time code."""
     context = _load_ballot_context(token)
     return _redirect_timed_out(token) if context is None else code_views.cast(context, context.way.leave)
@@ -159,7 +158,7 @@ def tablet_cast(token: str) -> Any:
 
 @bp.get("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
-def tablet_was_cast(token: str) -> Any:
+def tablet_was_cast(token: str) -> ResponseReturnValue:
     """Show the receipt on the tablet, to be printed or copied before the next voter."""
     return code_views.was_cast(
         _build_channel_context(booth_queries.tablet_or_404(token), VoterStatus(True, "booth"))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
@@ -39,7 +39,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/rounds/<code>/booths")
 @allow("booth.open")
-def booths(code: str) -> Any:
+def booths(code: str) -> ResponseReturnValue:
     """List a round's booth shifts, with the form to announce another."""
     return _render_shifts(_require_booth_round(code), OpenShift(formdata=None))
 
@@ -52,7 +52,9 @@ def _require_booth_round(code: str) -> Round:
     return round_
 
 
-def _render_shifts(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
+def _render_shifts(
+    round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200
+) -> ResponseReturnValue:
     """Render a round's booth shifts and the form for announcing one; return the page and HTTP status."""
     closes = get_closing_time(round_, now())
     page = render_template(
@@ -74,7 +76,7 @@ def _render_shifts(round_: Round, form: OpenShift, refused: Refused | None = Non
 
 @bp.post("/rounds/<code>/booths")
 @allow("booth.open")
-def open_booth(code: str) -> Any:
+def open_booth(code: str) -> ResponseReturnValue:
     """Announce a booth shift from the submitted form."""
     round_ = _require_booth_round(code)
     form = OpenShift()
@@ -97,7 +99,7 @@ def _to_local_time(naive: datetime) -> datetime:
 
 @bp.get("/rounds/<code>/booths/<int:number>")
 @allow("booth.check_in")
-def booth_shift(code: str, number: int) -> Any:
+def booth_shift(code: str, number: int) -> ResponseReturnValue:
     """Show a shift's page: the tablet URL and the forms to find and check in voters."""
     round_ = _require_booth_round(code)
     return _render_shift(
@@ -133,7 +135,7 @@ def _render_shift(
 
 @bp.post("/rounds/<code>/booths/<int:number>/find")
 @allow("booth.check_in")
-def find_at_booth(code: str, number: int) -> Any:
+def find_at_booth(code: str, number: int) -> ResponseReturnValue:
     """Search for a voter by ID number or household. Uses POST so that neither appears in a URL."""
     round_ = _require_booth_round(code)
     form = FindVoter()
@@ -144,7 +146,7 @@ def find_at_booth(code: str, number: int) -> Any:
 
 @bp.post("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
-def check_in(code: str, number: int) -> Any:
+def check_in(code: str, number: int) -> ResponseReturnValue:
     """Check a voter in and redirect to the page that shows the one-time code."""
     round_ = _require_booth_round(code)
     by = get_actor()
@@ -174,7 +176,7 @@ def check_in(code: str, number: int) -> Any:
 
 @bp.get("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
-def given_code(code: str, number: int) -> Any:
+def given_code(code: str, number: int) -> ResponseReturnValue:
     """Show the one-time code just issued; redirect to the shift's page once the session no longer holds it."""
     round_ = _require_booth_round(code)
     shift = booth_queries.shift_or_404(round_.id, number)
@@ -187,7 +189,7 @@ def given_code(code: str, number: int) -> Any:
 
 @bp.post("/rounds/<code>/booths/<int:number>/close")
 @allow("booth.close")
-def close_booth(code: str, number: int) -> Any:
+def close_booth(code: str, number: int) -> ResponseReturnValue:
     """Close a booth shift early."""
     round_ = _require_booth_round(code)
     by = get_actor()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from flask import Response, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/rounds/<code>/letters")
 @allow("code.issue")
-def letters(code: str) -> Any:
+def letters(code: str) -> ResponseReturnValue:
     """Show how many voting letters are printed and outstanding in each grid."""
     return _render_letters_page(_require_letter_round(code), FindVoter(formdata=None), None)
 
@@ -68,7 +68,7 @@ def _render_letters_page(
 
 @bp.post("/rounds/<code>/letters")
 @allow("code.issue")
-def print_letters(code: str) -> Any:
+def print_letters(code: str) -> ResponseReturnValue:
     """Issue codes for a grid's next batch of voting letters and return the PDF, which is never stored."""
     round_ = _require_letter_round(code)
     form = Letters()
@@ -83,7 +83,7 @@ def print_letters(code: str) -> Any:
 
 @bp.post("/rounds/<code>/letters/<int:number>/again")
 @allow("code.issue")
-def print_again(code: str, number: int) -> Any:
+def print_again(code: str, number: int) -> ResponseReturnValue:
     """Reprint a batch of voting letters whose PDF was not received: its voters get new codes and the old ones are
     cancelled.
     """
@@ -102,7 +102,7 @@ def print_again(code: str, number: int) -> Any:
 
 @bp.post("/rounds/<code>/letters/find")
 @allow("code.issue")
-def find_for_letter(code: str) -> Any:
+def find_for_letter(code: str) -> ResponseReturnValue:
     """Search for voters by household or ID number. Uses POST so that neither appears in a URL."""
     round_ = _require_letter_round(code)
     form = FindVoter()
@@ -111,7 +111,7 @@ def find_for_letter(code: str) -> Any:
 
 @bp.post("/rounds/<code>/letters/one")
 @allow("code.issue")
-def print_one(code: str) -> Any:
+def print_one(code: str) -> ResponseReturnValue:
     """Print one letter for a voter identified at the counter, cancelling their earlier code."""
     round_ = _require_letter_round(code)
     try:

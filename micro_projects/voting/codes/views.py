@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.extensions import db
@@ -35,7 +36,7 @@ PATH = "/vote"
 
 @bp.get(PATH)
 @allow("ballot.cast_by_code")
-def code_start() -> Any:
+def code_start() -> ResponseReturnValue:
     """Show the code entry page.
 
     The letter's QR code passes the code in the URL fragment, which is not sent to the server.
@@ -45,7 +46,7 @@ def code_start() -> Any:
 
 @bp.post(PATH)
 @allow("ballot.cast_by_code")
-def code_typed() -> Any:
+def code_typed() -> ResponseReturnValue:
     """Check a typed letter code: redirect to the ballot if it is valid, else redisplay it with the error."""
     form = LetterCode()
     if not form.validate():
@@ -134,7 +135,7 @@ def _describe_voter(round_: Round, name: str) -> str:
 
 @bp.get(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
-def code_ballot() -> Any:
+def code_ballot() -> ResponseReturnValue:
     """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
     if ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
@@ -144,7 +145,7 @@ def code_ballot() -> Any:
 
 @bp.post(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
-def code_step() -> Any:
+def code_step() -> ResponseReturnValue:
     """Filter, compare or review the submitted choices. Writes nothing."""
     context = _load_ballot_context()
     return set_no_referrer(ballot_pages.handle_ballot_step(context.round, BallotForm(), context.way))
@@ -152,14 +153,14 @@ def code_step() -> Any:
 
 @bp.post(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
-def code_cast() -> Any:
+def code_cast() -> ResponseReturnValue:
     """Cast the ballot and redirect to the receipt. Casting again requires typing the code again."""
     return cast(_load_ballot_context(), PATH)
 
 
 @bp.get(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
-def code_was_cast() -> Any:
+def code_was_cast() -> ResponseReturnValue:
     """Show the receipt; redirect to code entry once it has expired or another code was typed."""
     return was_cast(_build_channel_context(VoterStatus(True, "letter_code")))
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, redirect, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import pending_files
 from micro_projects.kernel.refusal import Refused
@@ -29,14 +28,14 @@ MOST_FAULTS = 500
 
 @bp.get("/rounds/<code>/paper/upload")
 @allow("paper.enter")
-def paper_upload_form(code: str) -> Any:
+def paper_upload_form(code: str) -> ResponseReturnValue:
     """Show the form for uploading a table of paper ballots."""
     return _render_upload_form(round_for(code, "paper.enter"), UploadForm(formdata=None), None)
 
 
 @bp.get("/rounds/<code>/paper/upload/sample.csv")
 @allow("paper.enter")
-def paper_sample(code: str) -> Any:
+def paper_sample(code: str) -> ResponseReturnValue:
     """Download a CSV template with the expected headings."""
     round_for(code, "paper.enter")
     response = Response("\ufeff" + table.SAMPLE, mimetype="text/csv")
@@ -46,7 +45,7 @@ def paper_sample(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/upload")
 @allow("paper.enter")
-def paper_upload_check(code: str) -> Any:
+def paper_upload_check(code: str) -> ResponseReturnValue:
     """Validate the uploaded table and show its errors. Valid rows await confirmation; no ballot is entered yet."""
     round_ = round_for(code, "paper.enter")
     form = UploadForm()
@@ -79,7 +78,7 @@ def paper_upload_check(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/upload/confirm")
 @allow("paper.enter")
-def paper_upload_confirm(code: str) -> Any:
+def paper_upload_confirm(code: str) -> ResponseReturnValue:
     """Enter the validated rows: all of them, or none if one can no longer be entered."""
     round_ = round_for(code, "paper.enter")
     form = ConfirmForm()
@@ -103,7 +102,7 @@ def _render_upload_form(
     refused: Refused | None,
     questions: import_feedback.ColumnQuestions | None = None,
     file: str = "",
-) -> Any:
+) -> ResponseReturnValue:
     """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""
     return page(
         "paper_upload.html",

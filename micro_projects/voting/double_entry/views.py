@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
@@ -48,14 +48,14 @@ def _format_readings(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]
 
 @bp.get("/rounds/<code>/paper/entry")
 @allow("paper.enter")
-def paper_entry(code: str) -> Any:
+def paper_entry(code: str) -> ResponseReturnValue:
     """Show the form for entering the next paper ballot."""
     return _render_entry_form(round_for(code, "paper.enter"), EntryForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/entry")
 @allow("paper.enter")
-def paper_enter(code: str) -> Any:
+def paper_enter(code: str) -> ResponseReturnValue:
     """Enter one paper ballot; a minus sign in place of the serial undoes the latest entry."""
     round_ = round_for(code, "paper.enter")
     form = EntryForm()
@@ -82,7 +82,7 @@ def paper_enter(code: str) -> Any:
     )
 
 
-def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
+def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) -> ResponseReturnValue:
     """Render the form for entering paper ballots, with the worker's latest entries and any error."""
     entry_pass = double_entry_queries.open_pass(round_.id, get_actor().id)
     latest_entries = (
@@ -108,7 +108,7 @@ def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) 
 
 @bp.post("/rounds/<code>/paper/entry/undo")
 @allow("paper.enter")
-def paper_undo(code: str) -> Any:
+def paper_undo(code: str) -> ResponseReturnValue:
     """Undo the worker's latest paper ballot entry."""
     round_ = round_for(code, "paper.enter")
     return handle_form(
@@ -126,7 +126,7 @@ def _undo_latest_entry(round_: Round, at: datetime) -> None:
 
 @bp.post("/rounds/<code>/paper/entry/finish")
 @allow("paper.enter")
-def paper_finish_pass(code: str) -> Any:
+def paper_finish_pass(code: str) -> ResponseReturnValue:
     """Finish the current worker's session of entering paper ballots and redirect to the comparison of entries."""
     round_ = round_for(code, "paper.enter")
     with begin_write() as at:
@@ -136,7 +136,7 @@ def paper_finish_pass(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/entry/close")
 @allow("paper.close_pass")
-def paper_close_pass(code: str) -> Any:
+def paper_close_pass(code: str) -> ResponseReturnValue:
     """Finish another worker's session of entering paper ballots on their behalf."""
     round_ = round_for(code, "paper.close_pass")
     worker_id = request.form.get("whose", 0, type=int)
@@ -150,7 +150,7 @@ def paper_close_pass(code: str) -> Any:
 
 @bp.get("/rounds/<code>/paper/differences")
 @allow("paper.settle")
-def paper_differences(code: str) -> Any:
+def paper_differences(code: str) -> ResponseReturnValue:
     """Show each worker's entry progress and the ballots entered differently."""
     round_ = round_for(code, "paper.settle")
     differences = double_entry_queries.differences(round_.id)
@@ -175,7 +175,7 @@ def paper_differences(code: str) -> Any:
 
 @bp.get("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
-def paper_difference(code: str, serial: str) -> Any:
+def paper_difference(code: str, serial: str) -> ResponseReturnValue:
     """Show both entries of a disputed ballot, with the form to settle it."""
     round_ = round_for(code, "paper.settle")
     return _render_difference(round_, serial, SettleForm(formdata=None), None)
@@ -183,7 +183,7 @@ def paper_difference(code: str, serial: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
-def paper_settle(code: str, serial: str) -> Any:
+def paper_settle(code: str, serial: str) -> ResponseReturnValue:
     """Settle a disputed ballot with a third person's reading."""
     round_ = round_for(code, "paper.settle")
     form = SettleForm()
@@ -197,7 +197,9 @@ def paper_settle(code: str, serial: str) -> Any:
     )
 
 
-def _render_difference(round_: Round, serial: str, form: SettleForm, refused: Refused | None) -> Any:
+def _render_difference(
+    round_: Round, serial: str, form: SettleForm, refused: Refused | None
+) -> ResponseReturnValue:
     """Render a ballot's two differing readings with the form to settle them; raises `Refused` if they do not
     differ.
     """
@@ -221,14 +223,14 @@ def _render_difference(round_: Round, serial: str, form: SettleForm, refused: Re
 
 @bp.get("/rounds/<code>/paper/finish")
 @allow("paper.finish")
-def paper_finish(code: str) -> Any:
+def paper_finish(code: str) -> ResponseReturnValue:
     """Show the form for declaring paper entry complete."""
     return _render_finish_form(round_for(code, "paper.finish"), FinishForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/finish")
 @allow("paper.finish")
-def paper_finish_post(code: str) -> Any:
+def paper_finish_post(code: str) -> ResponseReturnValue:
     """Declare paper entry complete and publish its figures."""
     round_ = round_for(code, "paper.finish")
     form = FinishForm()
@@ -241,7 +243,7 @@ def paper_finish_post(code: str) -> Any:
     )
 
 
-def _render_finish_form(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
+def _render_finish_form(round_: Round, form: FinishForm, refused: Refused | None) -> ResponseReturnValue:
     """Render the form for declaring the entry of paper ballots complete."""
     return page(
         "paper_finish.html",

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -23,7 +22,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
-def groups(place: str, year: Slug) -> Any:
+def groups(place: str, year: Slug) -> ResponseReturnValue:
     """List a cycle's exclusive groups, with the form to add one."""
     return _render_groups(place, _require_managed_cycle(place, year), GroupForm(formdata=None), None)
 
@@ -35,7 +34,7 @@ def _require_managed_cycle(place: str, year: Slug) -> Cycle:
     return cycle
 
 
-def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> Any:
+def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> ResponseReturnValue:
     """Render a cycle's groups of mutually exclusive proposals and the form for adding one."""
     form.offer(queries.list_ungrouped_proposals(cycle.id))
     page = render_template(
@@ -52,7 +51,7 @@ def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused |
 
 @bp.post("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
-def make_group(place: str, year: Slug) -> Any:
+def make_group(place: str, year: Slug) -> ResponseReturnValue:
     """Create an exclusive group from the ticked proposals."""
     cycle = _require_managed_cycle(place, year)
     form = GroupForm()
@@ -66,7 +65,7 @@ def make_group(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/groups/<int:number>/end")
 @allow("ballot.ungroup")
-def end_group(place: str, year: Slug, number: int) -> Any:
+def end_group(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Dissolve an exclusive group."""
     cycle = cycle_queries.cycle(place, year)
     with begin_write() as at:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import secrets
 from datetime import datetime
-from typing import Any
 
 from flask import request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.blueprint import bp
@@ -24,14 +24,14 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/rounds/<code>/paper/hand-in")
 @allow("paper.hand_in")
-def paper_counter(code: str) -> Any:
+def paper_counter(code: str) -> ResponseReturnValue:
     """Show the counter page for finding a voter who hands in a paper ballot."""
     return _render_counter(round_for(code, "paper.hand_in"), FindForm(formdata=None), None, "", None, None)
 
 
 @bp.post("/rounds/<code>/paper/hand-in")
 @allow("paper.hand_in")
-def paper_find(code: str) -> Any:
+def paper_find(code: str) -> ResponseReturnValue:
     """Search the roll for the voter. Uses POST so that the search text appears in no URL or log."""
     round_ = round_for(code, "paper.hand_in")
     form = FindForm()
@@ -44,7 +44,7 @@ def paper_find(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/hand-in/voter")
 @allow("paper.hand_in")
-def paper_hand_in(code: str) -> Any:
+def paper_hand_in(code: str) -> ResponseReturnValue:
     """Register the voter's stub, marking the roll and deleting any electronic ballot in one transaction."""
     round_ = round_for(code, "paper.hand_in")
     form = HandInForm()
@@ -59,7 +59,7 @@ def paper_hand_in(code: str) -> Any:
         number = numbers.read_stub(form.stub.data or "", round_.code)
         return actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
-    def render_page(refused: Refused | None) -> Any:
+    def render_page(refused: Refused | None) -> ResponseReturnValue:
         """Render the counter page with the voter search repeated and any error."""
         voters = sheet_queries.find_voters(round_, search_form.who.data or "")
         return _render_counter(round_, search_form, voters, voter_code, form, refused)
@@ -82,7 +82,7 @@ def _render_counter(
     voter_code: str,
     form: HandInForm | None,
     refused: Refused | None,
-) -> Any:
+) -> ResponseReturnValue:
     """Render the counter page for finding a voter and registering their stub, with a token against double
     submission.
     """

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel.refusal import N_, Refused
@@ -26,12 +27,12 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 
 @bp.get("/rounds/<code>/paper")
 @allow("paper.read")
-def paper(code: str) -> Any:
+def paper(code: str) -> ResponseReturnValue:
     """Show the round's sheet totals by print run and by accountable worker."""
     return _render_overview(round_for(code, "paper.read"), OrderForm(formdata=None), None)
 
 
-def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
+def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) -> ResponseReturnValue:
     """Render a round's paper ballot overview: totals, print runs, holders and the print order form."""
     return page(
         "paper.html",
@@ -60,7 +61,7 @@ def _count_workers(round_: Round) -> int:
 
 @bp.post("/rounds/<code>/paper")
 @allow("paper.print")
-def paper_order(code: str) -> Any:
+def paper_order(code: str) -> ResponseReturnValue:
     """Order ballot sheets and redirect to the first new print run."""
     round_ = round_for(code, "paper.print")
     form = OrderForm()
@@ -80,7 +81,7 @@ def _load_print_run(code: str, number: int) -> tuple[Round, PaperRun]:
 
 @bp.get("/rounds/<code>/paper/runs/<int:number>")
 @allow("paper.print")
-def paper_run(code: str, number: int) -> Any:
+def paper_run(code: str, number: int) -> ResponseReturnValue:
     """Show a print run, with its print, count and abandon actions."""
     round_, run = _load_print_run(code, number)
     return page("paper_run.html", round_, run=run)
@@ -88,7 +89,7 @@ def paper_run(code: str, number: int) -> Any:
 
 @bp.post("/rounds/<code>/paper/runs/<int:number>/sheets.pdf")
 @allow("paper.print")
-def paper_print(code: str, number: int) -> Any:
+def paper_print(code: str, number: int) -> ResponseReturnValue:
     """Typeset a print run, record it as printed, then return its PDF. It is available once and never stored."""
     round_, run = _load_print_run(code, number)
     run_actions.require_printable(round_, run)
@@ -101,7 +102,7 @@ def paper_print(code: str, number: int) -> Any:
 
 @bp.post("/rounds/<code>/paper/runs/<int:number>/count")
 @allow("paper.print")
-def paper_count(code: str, number: int) -> Any:
+def paper_count(code: str, number: int) -> ResponseReturnValue:
     """Record a print run as counted and publish its size and the hash of all serials."""
     round_, run = _load_print_run(code, number)
     with publish() as at:
@@ -112,7 +113,7 @@ def paper_count(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/paper/runs/<int:number>/give-up")
 @allow("paper.print")
 @ask_first(N_("这一批选票全部作废，不能恢复。"))
-def paper_give_up(code: str, number: int) -> Any:
+def paper_give_up(code: str, number: int) -> ResponseReturnValue:
     """Abandon a print run that went wrong."""
     round_, run = _load_print_run(code, number)
     with begin_form_write() as at:
@@ -125,12 +126,14 @@ def paper_give_up(code: str, number: int) -> Any:
 
 @bp.get("/rounds/<code>/paper/stacks")
 @allow("paper.account")
-def paper_stacks(code: str) -> Any:
+def paper_stacks(code: str) -> ResponseReturnValue:
     """Show the forms to hand out sheets, return unused ones and record a spoiled one."""
     return _render_stack_forms(round_for(code, "paper.account"), {}, None)
 
 
-def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refused | None) -> Any:
+def _render_stack_forms(
+    round_: Round, submitted: dict[str, Any], refused: Refused | None
+) -> ResponseReturnValue:
     """Render the forms for issuing, taking back and spoiling ballot papers; `submitted` holds the one submitted."""
     form_classes = {"stack": StackForm, "back": ReturnSheetsForm, "spoiled": SpoiledForm}
     page_forms = {
@@ -155,7 +158,7 @@ def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refus
 
 @bp.post("/rounds/<code>/paper/stacks/out")
 @allow("paper.hand_out")
-def paper_out(code: str) -> Any:
+def paper_out(code: str) -> ResponseReturnValue:
     """Hand out a stack of ballot sheets to a worker."""
     round_ = round_for(code, "paper.hand_out")
     form = StackForm()
@@ -177,7 +180,7 @@ def paper_out(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/stacks/back")
 @allow("paper.account")
-def paper_back(code: str) -> Any:
+def paper_back(code: str) -> ResponseReturnValue:
     """Record a stack of ballot sheets as returned unused."""
     round_ = round_for(code, "paper.account")
     form = ReturnSheetsForm()
@@ -200,7 +203,7 @@ def paper_back(code: str) -> Any:
 
 @bp.post("/rounds/<code>/paper/stacks/spoiled")
 @allow("paper.account")
-def paper_spoiled(code: str) -> Any:
+def paper_spoiled(code: str) -> ResponseReturnValue:
     """Record a ballot sheet as spoiled."""
     round_ = round_for(code, "paper.account")
     form = SpoiledForm()

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
@@ -29,12 +29,12 @@ from micro_projects.web.preview import publish
 
 @bp.get("/rounds/<code>/reconciliation")
 @allow("round.read")
-def reconciliation(code: str) -> Any:
+def reconciliation(code: str) -> ResponseReturnValue:
     """Show the round's compared counts, differences, explanations and proof."""
     return _render_reconciliation(queries.round_or_404(code), None, None)
 
 
-def _render_reconciliation(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
+def _render_reconciliation(round_: Round, form: ExplainForm | None, refused: Refused | None) -> str:
     """Render a round's reconciliation page, with the explanation form if the viewer may use it."""
     page = reconciliation_pages.page(round_)
     record_version(_encode_version(page.known))
@@ -63,7 +63,7 @@ def _encode_version(differences: Sequence[RoundDifference]) -> str:
 
 @bp.post("/rounds/<code>/reconciliation")
 @allow("round.explain")
-def explain(code: str) -> Any:
+def explain(code: str) -> ResponseReturnValue:
     """Submit the written explanation of every difference."""
     round_ = queries.round_or_404(code)
     by = get_actor()
@@ -86,7 +86,7 @@ def explain(code: str) -> Any:
 
 @bp.get("/rounds/<code>/recount")
 @allow("round.recount")
-def recount(code: str) -> Any:
+def recount(code: str) -> str:
     """Show a recount from the stored records beside the published result."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "round.recount", round_.place_id, round_.path)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import Response, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from markupsafe import Markup
@@ -41,14 +42,14 @@ class FindForm(Form):
 
 @bp.get("/rounds/<code>/find")
 @allow("round.read")
-def find(code: str) -> Any:
+def find(code: str) -> ResponseReturnValue:
     """Show the page for finding a cast-vote record by its receipt. No sign-in is needed."""
     return _render_lookup_page(queries.round_or_404(code), FindForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/find")
 @allow("round.read")
-def look_up(code: str) -> Any:
+def look_up(code: str) -> ResponseReturnValue:
     """Look up a cast-vote record by receipt on the server, for browsers without JavaScript."""
     round_ = queries.round_or_404(code)
     form = FindForm()
@@ -102,7 +103,7 @@ def _render_lookup_page(
 
 @bp.get("/rounds/mine")
 @allow("round.mine")
-def mine() -> Any:
+def mine() -> ResponseReturnValue:
     """List the user's rounds, with whether and by which channel a ballot is recorded. Never shows its content."""
     participations = receipt_queries.list_participation(get_actor().id)
     rows = [

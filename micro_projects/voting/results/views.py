@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
 
 from flask import Response, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.disclosure.extensions.queries import seems_over_after
@@ -27,7 +27,7 @@ from micro_projects.web.downloads import save_as
 
 @bp.get("/rounds/<code>/result")
 @allow("round.read")
-def result(code: str) -> Any:
+def result(code: str) -> str:
     """Show the round's result, with an explanation for each project."""
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
@@ -58,7 +58,7 @@ def result(code: str) -> Any:
 
 @bp.get("/rounds/<code>/result/<int:number>")
 @allow("round.read")
-def why(code: str, number: int) -> Any:
+def why(code: str, number: int) -> str:
     """Show the detailed explanation for the project ranked `number`."""
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
@@ -76,14 +76,14 @@ def why(code: str, number: int) -> Any:
 
 @bp.get("/rounds/<code>/records.csv")
 @allow("round.read")
-def records_csv(code: str) -> Any:
+def records_csv(code: str) -> ResponseReturnValue:
     """Download a counted round's cast-vote records as CSV."""
     return _send_file(files.records_csv(_require_public_part(code, "records.csv")), "text/csv", f"{code}.csv")
 
 
 @bp.get("/rounds/<code>/records.pb")
 @allow("round.read")
-def records_pb(code: str) -> Any:
+def records_pb(code: str) -> ResponseReturnValue:
     """Download a counted round in Pabulib's format."""
     return _send_recounted_file(
         _require_public_part(code, "records.pb"), files.records_pb, "text/plain", f"{code}.pb"
@@ -92,7 +92,7 @@ def records_pb(code: str) -> Any:
 
 @bp.get("/rounds/<code>/round.json")
 @allow("round.read")
-def round_json(code: str) -> Any:
+def round_json(code: str) -> ResponseReturnValue:
     """Download the complete round as JSON, for recounting with ``micro-projects tally``."""
     return _send_recounted_file(
         _require_public_part(code, "round.json"),
@@ -104,7 +104,7 @@ def round_json(code: str) -> Any:
 
 @bp.get("/rounds/<code>/result.json")
 @allow("round.read")
-def result_json(code: str) -> Any:
+def result_json(code: str) -> ResponseReturnValue:
     """Download the round's result as JSON."""
     return _send_file(
         files.result_json(_require_public_part(code, "result.json")), "application/json", f"{code}.json"

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import lazy_pgettext
@@ -47,12 +46,12 @@ class AnswerForm(Form):
 
 @bp.get("/rounds/<code>/samples")
 @allow("round.read")
-def samples(code: str) -> Any:
+def samples(code: str) -> ResponseReturnValue:
     """Show the totals of the round's audit samples."""
     return _render_samples(queries.round_or_404(code), SampleForm(formdata=None))
 
 
-def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
+def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> ResponseReturnValue:
     """Render a round's audit samples and the form for drawing one; return the page and HTTP status."""
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
@@ -78,7 +77,7 @@ def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = N
 
 @bp.post("/rounds/<code>/samples")
 @allow("sample.draw")
-def draw(code: str) -> Any:
+def draw(code: str) -> ResponseReturnValue:
     """Start an audit sample. Its population is published now, and its order once the public number is known."""
     round_ = queries.round_or_404(code)
     form = SampleForm()
@@ -95,7 +94,7 @@ def draw(code: str) -> Any:
 
 @bp.get("/rounds/<code>/samples/<int:number>")
 @allow("sample.draw")
-def sample(code: str, number: int) -> Any:
+def sample(code: str, number: int) -> ResponseReturnValue:
     """Show the auditor the voters drawn in a sample."""
     return _render_sampled_voters(queries.round_or_404(code), number)
 
@@ -121,7 +120,7 @@ def _render_sampled_voters(round_: Round, number: int, refused: Refused | None =
 
 @bp.post("/rounds/<code>/samples/<int:number>/<int:rank>/<answer>")
 @allow("sample.draw")
-def record(code: str, number: int, rank: int, answer: str) -> Any:
+def record(code: str, number: int, rank: int, answer: str) -> ResponseReturnValue:
     """Record the answer that a sampled voter gave to the auditor."""
     round_ = queries.round_or_404(code)
     by = get_actor()
@@ -135,7 +134,7 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
 
 @bp.post("/rounds/<code>/samples/<int:number>/report")
 @allow("sample.draw")
-def report(code: str, number: int) -> Any:
+def report(code: str, number: int) -> ResponseReturnValue:
     """Publish an audit sample's totals."""
     round_ = queries.round_or_404(code)
     by = get_actor()
@@ -150,7 +149,7 @@ def report(code: str, number: int) -> Any:
 
 @bp.get("/rounds/<code>/asked")
 @allow("sample.answer")
-def asked(code: str) -> Any:
+def asked(code: str) -> ResponseReturnValue:
     """Ask a sampled voter whether they voted."""
     return _render_question(queries.round_or_404(code), AnswerForm(formdata=None))
 
@@ -179,7 +178,7 @@ def _render_question(round_: Round, form: AnswerForm, refused: Refused | None = 
 
 @bp.post("/rounds/<code>/asked")
 @allow("sample.answer")
-def answer(code: str) -> Any:
+def answer(code: str) -> ResponseReturnValue:
     """Record the signed-in voter's answer to the audit question."""
     round_ = queries.round_or_404(code)
     form = AnswerForm()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -28,7 +27,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/<cycle:year>/simulation")
 @allow("round.simulate")
-def simulation_page(place: str, year: Slug) -> Any:
+def simulation_page(place: str, year: Slug) -> ResponseReturnValue:
     """Show the form for choosing a round or file to simulate."""
     cycle = cycle_queries.cycle(place, year)
     try:
@@ -40,7 +39,7 @@ def simulation_page(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/simulation")
 @allow("round.simulate")
-def simulate(place: str, year: Slug) -> Any:
+def simulate(place: str, year: Slug) -> ResponseReturnValue:
     """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
     cycle = cycle_queries.cycle(place, year)
     form = SimulationForm()
@@ -91,7 +90,7 @@ def _render_simulation(
     form: SimulationForm | None,
     comparison: simulation_pages.ComparisonPage | None,
     refused: Refused | None,
-) -> Any:
+) -> str:
     """Render the page for comparing counting rules on a chosen round, with the results if there are any."""
     place = place_queries.place(code)
     if form is not None:

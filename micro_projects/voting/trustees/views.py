@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import Refused
@@ -35,12 +36,12 @@ def ballot_secrecy() -> str:
 
 @bp.get("/rounds/<code>/key")
 @allow("round.read")
-def key(code: str) -> Any:
+def key(code: str) -> ResponseReturnValue:
     """Show the round's key trustees, the state of their shares, and the viewer's next step."""
     return _render_key_page(queries.round_or_404(code), None)
 
 
-def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
+def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> ResponseReturnValue:
     """Render the key trustees' page for a round as an uncacheable response."""
     page = pages.page(round_, get_actor_or_none(), now())
     all_forms = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
@@ -62,7 +63,7 @@ def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> An
 
 @bp.post("/rounds/<code>/key/<seat>")
 @allow("round.take_share")
-def take(code: str, seat: str) -> Any:
+def take(code: str, seat: str) -> ResponseReturnValue:
     """Take the seat's key share and show its words."""
     round_ = queries.round_or_404(code)
     by = get_actor()
@@ -79,7 +80,7 @@ def take(code: str, seat: str) -> Any:
 
 @bp.post("/rounds/<code>/key/<seat>/sheet")
 @allow("round.take_share")
-def sheet(code: str, seat: str) -> Any:
+def sheet(code: str, seat: str) -> ResponseReturnValue:
     """Take the seat's key share and return it as a printable PDF."""
     round_ = queries.round_or_404(code)
     by = get_actor()
@@ -92,7 +93,7 @@ def sheet(code: str, seat: str) -> Any:
 
 @bp.post("/rounds/<code>/key/confirm")
 @allow("round.take_share")
-def confirm(code: str) -> Any:
+def confirm(code: str) -> ResponseReturnValue:
     """Confirm with two typed words that a key share is written down, then delete it from the server."""
     round_ = queries.round_or_404(code)
     form = ConfirmForm()
@@ -114,7 +115,7 @@ def confirm(code: str) -> Any:
 
 @bp.post("/rounds/<code>/key/return")
 @allow("round.return_share")
-def give_back(code: str) -> Any:
+def give_back(code: str) -> ResponseReturnValue:
     """Return a key share after closing by typing its words."""
     round_ = queries.round_or_404(code)
     form = ReturnForm()

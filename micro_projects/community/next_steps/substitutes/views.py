@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.next_steps.display import fill_message
 from micro_projects.community.next_steps.substitutes import actions, queries
@@ -28,7 +27,7 @@ from micro_projects.web.preview import publish
 
 @bp.route("/people/<place>/substitutes/new", methods=["GET", "POST"])
 @allow("substitution.appoint")
-def name_substitute(place: str) -> Any:
+def name_substitute(place: str) -> ResponseReturnValue:
     """Name a substitute for the ``step`` of a ``record``, or for a ``role`` whose holders are all away."""
     purpose = Purpose(*(request.values.get(name, "") for name in ("record", "step", "role")))
     area = place_queries.place(place)

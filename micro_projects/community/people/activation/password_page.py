@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
 
 from flask import redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation.forms import ChooseAccount, ChoosePassword
@@ -20,7 +20,7 @@ NEXT = "after_activation"
 """Session key for the page that the user was on the way to."""
 
 
-def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) -> Any:
+def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) -> ResponseReturnValue:
     """Show and process the form for a password, and a login if the account is new; then sign the user in.
 
     `choose(login, password_hash)` saves them and returns the account.

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import actions, message_actions, slip_pdf
@@ -25,14 +25,14 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 
 @bp.get("/people/<place>/slips")
 @allow("people.print_slips")
-def slips(place: str) -> Any:
+def slips(place: str) -> ResponseReturnValue:
     """Show who has no account yet: role holders by name, residents as counts."""
     return _render_slips_page(_get_permitted_place(place))
 
 
 @bp.post("/people/<place>/slips")
 @allow("people.print_slips")
-def print_slips(place: str) -> Any:
+def print_slips(place: str) -> ResponseReturnValue:
     """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
     stored.
     """
@@ -55,14 +55,14 @@ def print_slips(place: str) -> Any:
 
 @bp.post("/people/<place>/slips/<token>")
 @allow("people.print_slips")
-def print_slip(place: str, token: str) -> Any:
+def print_slip(place: str, token: str) -> ResponseReturnValue:
     """Issue a code to one person at the service counter, cancelling any earlier one, and return the slip as a PDF."""
     return issue_slips_pdf(_get_permitted_place(place), [queries.by_token(token).id])
 
 
 @bp.post("/people/<place>/codes")
 @allow("people.print_slips")
-def send_codes(place: str) -> Any:
+def send_codes(place: str) -> ResponseReturnValue:
     """Send activation codes to all reachable residents or role holders without an account, in several short
     transactions.
     """
@@ -87,7 +87,7 @@ def send_codes(place: str) -> Any:
 
 @bp.post("/people/<place>/codes/<token>")
 @allow("people.print_slips")
-def send_code(place: str, token: str) -> Any:
+def send_code(place: str, token: str) -> ResponseReturnValue:
     """Send an activation code immediately to one person at the service counter, cancelling any earlier one."""
     area = _get_permitted_place(place)
     person = queries.by_token(token)
@@ -98,7 +98,7 @@ def send_code(place: str, token: str) -> Any:
 
 @bp.get("/people/<place>/codes/<token>")
 @allow("people.print_slips")
-def sent_code(place: str, token: str) -> Any:
+def sent_code(place: str, token: str) -> str:
     """Show the delivery status of a person's latest activation code, and offer a printed slip if it failed."""
     area = _get_permitted_place(place)
     person = queries.by_token(token)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import actions as activation_actions
@@ -35,7 +35,7 @@ TICKET = "activating"
 
 @bp.route("/activate", methods=["GET", "POST"])
 @allow("people.activate")
-def activate() -> Any:
+def activate() -> ResponseReturnValue:
     """Ask for a code; continue to the password page, or show the request's status if it is a tracking code."""
     form = ActivationCode()
     status = 422 if form.is_submitted() else 200
@@ -94,7 +94,7 @@ def _record_wrong_code(address: str) -> Refused:
 
 @bp.route("/activate/password", methods=["GET", "POST"])
 @allow("people.activate")
-def choose_password() -> Any:
+def choose_password() -> ResponseReturnValue:
     """Let the holder of a just-entered code choose a password, and a login if the account is new."""
     slip = _get_session_activation()
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
@@ -127,7 +127,7 @@ def _get_session_activation() -> Activation:
 
 @bp.get("/activate/done")
 @allow("people.account")
-def activated() -> Any:
+def activated() -> str:
     """Show the newly activated user their login, to write down."""
     login = db.session.get_one(Account, get_actor().id).login
     return render_template("community/people/activation/done.html", login=login)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.appointments import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
@@ -20,7 +19,7 @@ from micro_projects.web.preview import publish
 
 @bp.route("/appointments", methods=["GET", "POST"])
 @allow("people.confirm_role")
-def review_appointments() -> Any:
+def review_appointments() -> ResponseReturnValue:
     """List the appointments around the user's offices, and confirm or decline the ticked ones."""
     ids = request.form.getlist("appointment", int)
     confirm = request.form.get("choice") != "decline"

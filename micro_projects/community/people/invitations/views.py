@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import current_app, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 from markupsafe import Markup
 from wtforms.fields import SelectChoice
 
@@ -34,7 +35,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/c/<place>/invitations", methods=["GET", "POST"])
 @allow("people.invite")
-def show_invitations(place: str) -> Any:
+def show_invitations(place: str) -> ResponseReturnValue:
     """Issue invitation codes and show them for printing."""
     community = place_queries.community(place)
     form = InviteForm()
@@ -49,7 +50,7 @@ def show_invitations(place: str) -> Any:
 @bp.post("/c/<place>/invitations/revoke")
 @allow("people.invite")
 @ask_first(N_("已经发出去、还没有用的邀请码都会作废，不能恢复。"))
-def revoke_invitations(place: str) -> Any:
+def revoke_invitations(place: str) -> ResponseReturnValue:
     """Cancel the codes that have not been used."""
     community = place_queries.community(place)
     return_url = url_for("people.show_invitations", place=place)
@@ -85,7 +86,7 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
 
 @bp.route("/join", methods=["GET", "POST"])
 @allow("people.register")
-def join() -> Any:
+def join() -> ResponseReturnValue:
     """Admit a resident who has an invitation code; without one, file a request for staff to approve."""
     communities = [community for community in place_queries.communities() if not community.needs_id_number]
     if not communities:

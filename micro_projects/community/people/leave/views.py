@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.blueprint import bp
@@ -23,7 +22,7 @@ from micro_projects.web.formatting import ZONE
 
 @bp.route("/people/<place>/leave", methods=["GET", "POST"])
 @allow("people.record_leave")
-def show_leave(place: str) -> Any:
+def show_leave(place: str) -> ResponseReturnValue:
     """Show who is away and who stands in, and record leave."""
     area = place_queries.place(place)
     form = LeaveForm()
@@ -39,7 +38,7 @@ def show_leave(place: str) -> Any:
 
 @bp.post("/people/<place>/leave/end")
 @allow("people.end_leave")
-def end_leave(place: str) -> Any:
+def end_leave(place: str) -> ResponseReturnValue:
     """Record an office holder's return."""
     area = place_queries.place(place)
     token = request.form.get("person", "")
@@ -53,7 +52,7 @@ def end_leave(place: str) -> Any:
 
 @bp.post("/people/<place>/substitutes/<int:number>/end")
 @allow("substitution.end")
-def end_substitution(place: str, number: int) -> Any:
+def end_substitution(place: str, number: int) -> ResponseReturnValue:
     """End a substitute's term early."""
     area = place_queries.place(place)
     by = get_actor()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
@@ -24,7 +23,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.get("/c/<place>/requests")
 @allow("people.decide_request")
-def person_requests(place: str) -> Any:
+def person_requests(place: str) -> str:
     """List the residents' registration and correction requests that await a decision in a community, oldest first."""
     community = _get_permitted_community(place)
     waiting = [
@@ -43,7 +42,7 @@ def person_requests(place: str) -> Any:
 
 @bp.get("/c/<place>/requests/<token>")
 @allow("people.decide_request")
-def person_request(place: str, token: str) -> Any:
+def person_request(place: str, token: str) -> ResponseReturnValue:
     """Show one request beside the person's current roll entry."""
     community = _get_permitted_community(place)
     return _render_request_page(community, request_queries.request_(token, community.id), RefuseRequest())
@@ -98,7 +97,7 @@ def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -
 
 @bp.post("/c/<place>/requests/<token>/confirm")
 @allow("people.decide_request")
-def confirm_request(place: str, token: str) -> Any:
+def confirm_request(place: str, token: str) -> ResponseReturnValue:
     """Confirm a resident's request and return to the list."""
     community = _get_permitted_community(place)
     return handle_form(
@@ -116,7 +115,7 @@ def confirm_request(place: str, token: str) -> Any:
 
 @bp.post("/c/<place>/requests/<token>/refuse")
 @allow("people.decide_request")
-def refuse_request(place: str, token: str) -> Any:
+def refuse_request(place: str, token: str) -> ResponseReturnValue:
     """Reject a resident's request with a reason and return to the list."""
     community = _get_permitted_community(place)
     form = RefuseRequest()

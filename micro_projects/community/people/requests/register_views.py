@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 from datetime import datetime
-from typing import Any
 
 from flask import current_app, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -41,7 +41,7 @@ SAID = "said_who"
 
 @bp.route("/register", methods=["GET", "POST"])
 @allow("people.register")
-def register() -> Any:
+def register() -> ResponseReturnValue:
     """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
     form = IdentityForm()
     without_id = [not community.needs_id_number for community in place_queries.communities()]
@@ -74,7 +74,7 @@ def register() -> Any:
     return page, status
 
 
-def _send_code(person_id: int, identity: Newcomer) -> Any:
+def _send_code(person_id: int, identity: Newcomer) -> ResponseReturnValue:
     """Send an activation code, or six digits where SMS goes by template, and redirect to where it is entered."""
     by_template = current_app.extensions["settings"].sms_provider
     with begin_form_write() as at:
@@ -115,14 +115,14 @@ def _load_submitted_identity() -> Newcomer:
 
 @bp.route("/register/password", methods=["GET", "POST"])
 @allow("people.register")
-def register_password() -> Any:
+def register_password() -> ResponseReturnValue:
     """Earlier releases set a password here without proof of identity; the URL now leads to the next valid step."""
     return redirect(url_for("people.register_address" if SAID in session else "people.register"), 303)
 
 
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
-def register_address() -> Any:
+def register_address() -> ResponseReturnValue:
     """Ask for the user's address and file a request for that community's staff.
 
     The tracking code is derived from the session's token, so a duplicate submission shows the same code.
@@ -138,7 +138,7 @@ def register_address() -> Any:
         return redirect(_finish_registration_request(code), 303)
 
 
-def _handle_address_form(identity: Newcomer, code: str) -> Any:
+def _handle_address_form(identity: Newcomer, code: str) -> ResponseReturnValue:
     """Handle the address form, filing a registration request under the tracking `code`."""
     form = AddressForm()
     communities = place_queries.communities()
@@ -191,7 +191,7 @@ def store_tracking_code(code: str) -> str:
 
 @bp.get("/register/asked")
 @allow("people.register")
-def registered() -> Any:
+def registered() -> ResponseReturnValue:
     """Show the tracking code of the request just filed; available for 15 minutes."""
     place_and_code = read_secret(url_for("people.registered"), now())
     if place_and_code is None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 from functools import partial
 from hmac import compare_digest
-from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import queries as activation_queries
@@ -39,7 +39,7 @@ from micro_projects.web.transactions import begin_attempt, begin_create, begin_w
 
 @bp.route("/account/phone", methods=["GET", "POST"])
 @allow("people.change_phone")
-def change_phone() -> Any:
+def change_phone() -> ResponseReturnValue:
     """Change the user's phone number after checking their ID number and, if SMS is configured, a verification code."""
     by_password = bool(get_actor().rolls) and not has_id_number(get_actor().id)
     form = NewPhoneByPassword() if by_password else NewPhone()
@@ -86,7 +86,7 @@ def change_phone() -> Any:
 
 @bp.route("/account/phone/code", methods=["GET", "POST"])
 @allow("people.change_phone")
-def confirm_phone() -> Any:
+def confirm_phone() -> ResponseReturnValue:
     """Check the SMS verification code and store the new phone number."""
     page_url = url_for("people.confirm_phone")
     form = PhoneCode()
@@ -123,19 +123,19 @@ def _count_attempt(purpose: str) -> None:
 
 @bp.route("/account/name", methods=["GET", "POST"])
 @allow("people.correct_own")
-def correct_name() -> Any:
+def correct_name() -> ResponseReturnValue:
     """Show and process the form for requesting a name correction."""
     return _handle_correction_request(NewName(), "name")
 
 
 @bp.route("/account/household", methods=["GET", "POST"])
 @allow("people.correct_own")
-def correct_household() -> Any:
+def correct_household() -> ResponseReturnValue:
     """Show and process the form for requesting a change of household within the community."""
     return _handle_correction_request(NewHousehold(), "household")
 
 
-def _handle_correction_request(form: Form, kind: str) -> Any:
+def _handle_correction_request(form: Form, kind: str) -> ResponseReturnValue:
     """Handle a form that requests a change of the user's name or household (`kind`)."""
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
@@ -157,7 +157,7 @@ def _handle_correction_request(form: Form, kind: str) -> Any:
     )
 
 
-def _render_details_form(form: Form, refused: Refused | None) -> Any:
+def _render_details_form(form: Form, refused: Refused | None) -> str:
     """Render a form for changing one's own details, with its error if any."""
     return render_template(
         "community/people/requests/own.html", form=form, extra=format_refusal_lines(refused)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import pending_files
 from micro_projects.community.people.blueprint import bp
@@ -59,7 +59,7 @@ _REFUSALS_BY_CODE = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_G
 
 @bp.get("/c/<place>/roll/import")
 @allow("people.import_roll")
-def import_roll(place: str) -> Any:
+def import_roll(place: str) -> ResponseReturnValue:
     """Show the roll upload form."""
     return _render_upload_page(get_managed_community(place), ImportRoll(), 200)
 
@@ -71,7 +71,7 @@ def _render_upload_page(
     faults: Sequence[Fault] = (),
     questions: ColumnQuestions | None = None,
     token: str = "",
-) -> Any:
+) -> ResponseReturnValue:
     """Render the upload page with any row errors and column questions; return it with `status`."""
     lines = format_faults(faults, questions.sheet if questions else "")
     if questions:
@@ -90,7 +90,7 @@ def _render_upload_page(
 
 @bp.post("/c/<place>/roll/import")
 @allow("people.import_roll")
-def import_roll_post(place: str) -> Any:
+def import_roll_post(place: str) -> ResponseReturnValue:
     """Validate an uploaded roll and show its errors or a preview of the changes, without changing the roll."""
     community = get_managed_community(place)
     form = ImportRoll()
@@ -121,7 +121,9 @@ def import_roll_post(place: str) -> Any:
     return _render_preview(parsed, renewal, token)
 
 
-def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
+def _render_preview(
+    parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None
+) -> ResponseReturnValue:
     """Render the preview of an import's changes, and return it with its status code."""
     comparison = renewal.comparison
     may_transfer = may_transfer_residents(get_actor(), renewal)
@@ -151,7 +153,7 @@ def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: R
 
 @bp.post("/c/<place>/roll/confirm")
 @allow("people.import_roll")
-def confirm_roll(place: str) -> Any:
+def confirm_roll(place: str) -> ResponseReturnValue:
     """Apply the previewed import, or preview it again if the roll has changed.
 
     A large file is imported in the background, with a progress page.
@@ -185,7 +187,7 @@ def confirm_roll(place: str) -> Any:
     return redirect(url_for("people.roll", place=community.code, imported=len(prepared.newcomers)), 303)
 
 
-def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> Any:
+def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> ResponseReturnValue:
     """Queue a large roll import for the background thread and redirect to its progress page."""
     choices = read_column_choices(WITH_HOME)
     leave = bool(form.leave.data)
@@ -212,7 +214,7 @@ def _queue_background_import(community: Place, form: ConfirmRoll, token: str) ->
 
 @bp.get("/c/<place>/roll/import/<code>")
 @allow("people.import_roll")
-def roll_under_way(place: str, code: str) -> Any:
+def roll_under_way(place: str, code: str) -> str:
     """Show a background import's progress; the page reloads until it ends."""
     community = get_managed_community(place)
     roll_import = require_found(batched_import.find_import(community.id, code), NO_IMPORT)

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people import actions, queries, rules
@@ -34,7 +35,7 @@ __all__ = ["assisted_resident"]
 
 @bp.post("/c/<place>/roll/find")
 @allow("people.roll")
-def find_on_roll(place: str) -> Any:
+def find_on_roll(place: str) -> ResponseReturnValue:
     """Search the roll and redirect if there is one match.
 
     It is a POST, so that the query stays out of URLs and logs.
@@ -52,7 +53,7 @@ def find_on_roll(place: str) -> Any:
 
 @bp.get("/c/<place>/roll/new")
 @allow("people.add_resident")
-def add_resident(place: str) -> Any:
+def add_resident(place: str) -> ResponseReturnValue:
     """Show the form for adding a resident."""
     community = get_managed_community(place)
     return _render_add_page(community, _get_add_form(community)())
@@ -65,7 +66,7 @@ def _get_add_form(community: Place) -> type[AddResident]:
 
 @bp.post("/c/<place>/roll/new")
 @allow("people.add_resident")
-def add_resident_post(place: str) -> Any:
+def add_resident_post(place: str) -> ResponseReturnValue:
     """Add a resident and continue to assisted service. With `begun`, only prefill the form from a failed search."""
     community = get_managed_community(place)
     if "begun" in request.form:
@@ -104,7 +105,7 @@ def _render_add_page(community: Place, form: AddResident, extra: Any = ()) -> st
 
 @bp.get("/c/<place>/roll/<code>")
 @allow("people.roll")
-def roll_entry(place: str, code: str) -> Any:
+def roll_entry(place: str, code: str) -> ResponseReturnValue:
     """Show a roll entry with the actions that staff can take."""
     return _render_entry_page(get_managed_community(place), code)
 
@@ -137,7 +138,7 @@ def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
 
 @bp.post("/c/<place>/roll/<code>/mend")
 @allow("people.mend_resident")
-def mend_resident(place: str, code: str) -> Any:
+def mend_resident(place: str, code: str) -> ResponseReturnValue:
     """Process the form for correcting a resident's details."""
     community = get_managed_community(place)
     form = CorrectResidentForm()
@@ -162,7 +163,7 @@ def mend_resident(place: str, code: str) -> Any:
 
 @bp.post("/c/<place>/roll/<code>/remove")
 @allow("people.remove_from_roll")
-def remove_from_roll(place: str, code: str) -> Any:
+def remove_from_roll(place: str, code: str) -> ResponseReturnValue:
     """Process the form for removing a resident from the roll."""
     community = get_managed_community(place)
     form = RemoveFromRoll()
@@ -179,7 +180,7 @@ def remove_from_roll(place: str, code: str) -> Any:
 
 @bp.post("/c/<place>/roll/<code>/account")
 @allow("people.open_resident_account")
-def open_resident_account(place: str, code: str) -> Any:
+def open_resident_account(place: str, code: str) -> ResponseReturnValue:
     """Process the form for creating a resident's account at the service counter."""
     community = get_managed_community(place)
     form = OpenResidentAccount()
@@ -200,7 +201,7 @@ def open_resident_account(place: str, code: str) -> Any:
 
 @bp.post("/c/<place>/roll/<code>/password")
 @allow("people.reset_password")
-def reset_resident_password(place: str, code: str) -> Any:
+def reset_resident_password(place: str, code: str) -> ResponseReturnValue:
     """Process the form for resetting a resident's password at the service counter."""
     community = get_managed_community(place)
     form = ResetPassword()

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
@@ -21,14 +20,14 @@ from micro_projects.web.paging import SIZE, after_id, page
 
 @bp.get("/roll")
 @allow("people.roll_check")
-def roll_check() -> Any:
+def roll_check() -> str:
     """Show the user whether and where they are on a roll."""
     return render_template("community/people/roll/roll_check.html", entry=queries.my_entry(get_actor().id))
 
 
 @bp.get("/c/<place>/roll")
 @allow("people.roll")
-def roll(place: str) -> Any:
+def roll(place: str) -> str:
     """List a community's roll for its staff, optionally filtered by household."""
     community = get_managed_community(place)
     household = text.clean_line(request.args.get("household", ""))[:30]
@@ -46,7 +45,7 @@ def roll(place: str) -> Any:
 
 @bp.get("/c/<place>/roll/sample.csv")
 @allow("people.roll")
-def roll_sample(place: str) -> Any:
+def roll_sample(place: str) -> ResponseReturnValue:
     """Download the CSV template for a roll import."""
     response = Response("\ufeff" + file_parser.SAMPLE, mimetype="text/csv")
     save_as(response, "roll.csv")

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.password_page import NEXT
@@ -30,7 +29,7 @@ _PENDING = "sms-sign-in"
 
 @bp.route("/sign-in/sms", methods=["GET", "POST"])
 @allow("people.sign_in")
-def request_sms_code() -> Any:
+def request_sms_code() -> ResponseReturnValue:
     """Ask for a phone number and send it a code."""
     require("sms" in open_channels(), sms_rules.NOT_OFFERED)
     form = RequestCodeForm()
@@ -45,7 +44,7 @@ def request_sms_code() -> Any:
     )
 
 
-def redirect_to_code(phone: str, person_id: int | None = None) -> Any:
+def redirect_to_code(phone: str, person_id: int | None = None) -> ResponseReturnValue:
     """Remember the number, encrypted in the session, and go to the page that asks for its code."""
     store_secret(_PENDING, [phone, person_id], now())
     return redirect(url_for("people.enter_sms_code", next=request.args.get("next")), 303)
@@ -53,7 +52,7 @@ def redirect_to_code(phone: str, person_id: int | None = None) -> Any:
 
 @bp.route("/sign-in/sms/code", methods=["GET", "POST"])
 @allow("people.sign_in")
-def enter_sms_code() -> Any:
+def enter_sms_code() -> ResponseReturnValue:
     """Check the code and sign in."""
     require("sms" in open_channels(), sms_rules.NOT_OFFERED)
     pending = read_secret(_PENDING, now())
@@ -80,7 +79,7 @@ def enter_sms_code() -> Any:
     return page, 422 if form.errors else 200, {"Cache-Control": "no-store"}
 
 
-def _grant_access(access: Account | Activation, next_page: str) -> Any:
+def _grant_access(access: Account | Activation, next_page: str) -> ResponseReturnValue:
     """Sign in, or continue to the password page of an activation."""
     if isinstance(access, Account):
         return two_step_views.continue_sign_in(access, next_page)

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import secrets
-from typing import Any
 
 from flask import current_app, request, session, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.blueprint import bp
@@ -20,7 +20,7 @@ VOUCHED = Actor(None, "统一身份认证的人")  # zh only
 
 @bp.get("/sign-in/city")
 @allow("people.sign_in")
-def sign_in_by_city() -> Any:
+def sign_in_by_city() -> ResponseReturnValue:
     """Redirect to the identity provider's sign-in page."""
     session[NEXT] = request.args.get("next", "")
     base: str = current_app.extensions["settings"].base_url
@@ -29,7 +29,7 @@ def sign_in_by_city() -> Any:
 
 @bp.get("/sign-in/city/back")
 @allow("people.sign_in")
-def back_from_city() -> Any:
+def back_from_city() -> ResponseReturnValue:
     """Handle the OIDC callback and sign the user in, asking for a two-step code if they have enabled it."""
     national_id = oidc_client.national_id()
     next_page = session.pop(NEXT, "")

@@ -8,6 +8,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from flask import current_app, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries
@@ -81,7 +82,7 @@ def continue_sign_in(account: Account, next_page: str) -> Any:
     return (ask_code if queries.has_two_step(account.person_id) else complete_sign_in)(account, next_page)
 
 
-def complete_sign_in(account: Account, next_page: str, two_steps: int | None = None) -> Any:
+def complete_sign_in(account: Account, next_page: str, two_steps: int | None = None) -> ResponseReturnValue:
     """Sign the user in and redirect to `next_page` or their start page, or to two-step setup if their role requires
     it.
     """
@@ -125,7 +126,7 @@ def _get_shown_policy() -> str | None:
     return request.form.get(POLICY) if request.method == "POST" else ""
 
 
-def ask_code(account: Account, next_page: str) -> Any:
+def ask_code(account: Account, next_page: str) -> ResponseReturnValue:
     """Record in the session that the first factor passed, and redirect to the code page."""
     shown_policy = _get_shown_policy()
     session.clear()
@@ -136,7 +137,7 @@ def ask_code(account: Account, next_page: str) -> Any:
 
 @bp.route("/sign-in/code", methods=["GET", "POST"])
 @allow("people.sign_in")
-def sign_in_code() -> Any:
+def sign_in_code() -> ResponseReturnValue:
     """Ask for the two-step verification code and complete the sign-in."""
     account = _get_pending_account()
     if account is None:
@@ -179,7 +180,7 @@ def _verify_code(person_id: int, code: str) -> int:
 
 @bp.route("/account/two-step", methods=["GET", "POST"])
 @allow("people.two_step")
-def two_step() -> Any:
+def two_step() -> ResponseReturnValue:
     """Show and process the setup of two-step verification, also for a new phone."""
     form = SetUpTwoStep()
     if not form.is_submitted() or not two_step_rules.is_secret(form.secret.data or ""):
@@ -213,7 +214,7 @@ def two_step() -> Any:
 
 @bp.get("/account/two-step/codes")
 @allow("people.two_step")
-def spare_codes() -> Any:
+def spare_codes() -> ResponseReturnValue:
     """Show the newly generated recovery codes; available for 15 minutes."""
     codes = read_secret(url_for("people.spare_codes"), now())
     if codes is None:
@@ -223,7 +224,7 @@ def spare_codes() -> Any:
 
 @bp.post("/account/two-step/stop")
 @allow("people.two_step")
-def stop_two_step() -> Any:
+def stop_two_step() -> ResponseReturnValue:
     """Disable the user's two-step verification after checking a code."""
     _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import secrets
 from datetime import timedelta
 from hmac import compare_digest
-from typing import Any
 
 import segno
 from flask import current_app, redirect, render_template, request, session, url_for
+from flask.typing import ResponseReturnValue
 from flask_login import current_user
 
 from micro_projects.community.people import queries
@@ -31,7 +31,7 @@ _PENDING = "wechat"
 
 @bp.get("/sign-in/wechat")
 @allow("people.sign_in")
-def sign_in_by_wechat() -> Any:
+def sign_in_by_wechat() -> ResponseReturnValue:
     """Redirect to WeChat."""
     _require_configured()
     return redirect(_start_authorisation(linking=False))
@@ -39,7 +39,7 @@ def sign_in_by_wechat() -> Any:
 
 @bp.get("/sign-in/wechat/back")
 @allow("people.sign_in")
-def finish_wechat_authorisation() -> Any:
+def finish_wechat_authorisation() -> ResponseReturnValue:
     """Sign in or link. An unknown WeChat user first signs in another way, and is then offered the link."""
     _require_configured()
     state, next_page, linking = session.pop(_PENDING, ("", "", False))
@@ -79,7 +79,7 @@ def show_wechat_link() -> str:
 
 @bp.post("/account/wechat/unlink")
 @allow("people.link_wechat")
-def unlink_wechat() -> Any:
+def unlink_wechat() -> ResponseReturnValue:
     """Remove the link."""
     with begin_write() as at:
         wechat_actions.unlink_wechat(get_actor(), at)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council.apologies import actions
 from micro_projects.deliberation.council.blueprint import bp
@@ -17,7 +16,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/sessions/<code>/apologies")
 @allow("session.excuse")
-def excuse(code: str) -> Any:
+def excuse(code: str) -> ResponseReturnValue:
     """Record or withdraw an apology for absence, for the current member or the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.places import queries as place_queries
@@ -28,7 +29,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/c/<place>/council/committee")
 @allow("council.read")
-def committee(place: str) -> Any:
+def committee(place: str) -> str:
     """Show a community's standing committee: members, mandate, sessions and any pending draft."""
     community = place_queries.community(place)
     members = queries.members(community.id, today())
@@ -62,7 +63,7 @@ def committee(place: str) -> Any:
 
 @bp.route("/c/<place>/council/committee/draft", methods=["GET", "POST"])
 @allow("committee.draft")
-def draft_committee(place: str) -> Any:
+def draft_committee(place: str) -> ResponseReturnValue:
     """Show or submit the form for drafting a standing committee."""
     community = place_queries.community(place)
     form = DraftCommittee()
@@ -96,7 +97,7 @@ def _render_draft_page(place: Place, form: DraftCommittee, extra: Any = None) ->
 @bp.post("/c/<place>/council/committee/withdraw")
 @allow("committee.draft")
 @ask_first(N_("撤回的草案不能恢复，要重新起草。"))
-def withdraw_committee(place: str) -> Any:
+def withdraw_committee(place: str) -> ResponseReturnValue:
     """Withdraw the pending committee draft, provided that it is still the one the page showed."""
     community = place_queries.community(place)
     with begin_write() as at:

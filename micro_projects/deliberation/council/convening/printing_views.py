@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.deliberation.council.blueprint import bp
@@ -25,35 +24,35 @@ from micro_projects.web.pdf.documents import Data, Document
 
 @bp.get("/sessions/<code>/agenda.pdf")
 @allow("session.read")
-def agenda_pdf(code: str) -> Any:
+def agenda_pdf(code: str) -> ResponseReturnValue:
     """Return a session's agenda as a PDF."""
     return documents.send_pdf(lambda: _build_agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
-def sign_in_sheet(code: str) -> Any:
+def sign_in_sheet(code: str) -> ResponseReturnValue:
     """Return the PDF sign-in sheet that members sign on arrival."""
     return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
-def minutes_sheet(code: str) -> Any:
+def minutes_sheet(code: str) -> ResponseReturnValue:
     """Return a session's minutes as a PDF."""
     return documents.send_pdf(lambda: _build_minutes(code), f"{code}-minutes")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet")
 @allow("session.read")
-def sign_in_sheet_before(code: str) -> Any:
+def sign_in_sheet_before(code: str) -> ResponseReturnValue:
     """Redirect the sign-in sheet's former HTML URL to the PDF."""
     return redirect(url_for("council.sign_in_sheet", code=code), 301)
 
 
 @bp.get("/sessions/<code>/minutes/sheet")
 @allow("session.read")
-def minutes_sheet_before(code: str) -> Any:
+def minutes_sheet_before(code: str) -> ResponseReturnValue:
     """Redirect the printable minutes' former HTML URL to the PDF."""
     return redirect(url_for("council.minutes_sheet", code=code), 301)
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -54,7 +55,7 @@ class AgendaFormRow(NamedTuple):
 
 @bp.get("/c/<place>/sessions/new")
 @allow("session.convene")
-def convene(place: str) -> Any:
+def convene(place: str) -> ResponseReturnValue:
     """Show the form for convening a session, with its proposed agenda."""
     community = _get_permitted_community(place)
     return _render_convene_page(
@@ -131,7 +132,7 @@ def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:
 
 @bp.post("/c/<place>/sessions/new")
 @allow("session.convene")
-def convene_post(place: str) -> Any:
+def convene_post(place: str) -> ResponseReturnValue:
     """Convene a session from the submitted form and redirect to it."""
     community = _get_permitted_community(place)
     form = Convene()
@@ -190,7 +191,7 @@ def _read_omission_reasons() -> dict[str, str]:
 
 @bp.get("/sessions/<code>/supplement")
 @allow("session.supplement")
-def supplement(code: str) -> Any:
+def supplement(code: str) -> ResponseReturnValue:
     """Show the form for adding items to a session's agenda."""
     return _render_supplement_page(code, Supplement())
 
@@ -218,7 +219,7 @@ def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None
 
 @bp.post("/sessions/<code>/supplement")
 @allow("session.supplement")
-def supplement_post(code: str) -> Any:
+def supplement_post(code: str) -> ResponseReturnValue:
     """Add the selected motions and topics to a session's agenda."""
     form = Supplement()
     return handle_form(
@@ -234,7 +235,7 @@ def supplement_post(code: str) -> Any:
 
 @bp.get("/sessions/<code>/papers")
 @allow("session.read")
-def papers(code: str) -> Any:
+def papers(code: str) -> str:
     """Show each agenda item's papers as they were circulated."""
     session, place = queries.session_and_place(code)
     circulated = agenda_additions.papers(session, now())

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.blueprint import bp
@@ -33,7 +33,7 @@ def show_disputes(code: str) -> str:
 
 @bp.post("/sessions/<code>/disputes/new")
 @allow("session.dispute_record")
-def dispute_record(code: str) -> Any:
+def dispute_record(code: str) -> ResponseReturnValue:
     """Dispute the record as a member listed as present."""
     session = session_queries.session(code)
     form = ReturnForm()
@@ -48,7 +48,7 @@ def dispute_record(code: str) -> Any:
 
 @bp.post("/sessions/<code>/disputes/decide")
 @allow("session.decide_dispute")
-def decide_disputes(code: str) -> Any:
+def decide_disputes(code: str) -> ResponseReturnValue:
     """Decide the open disputes."""
     session = session_queries.session(code)
     form = DisputeDecisionForm()

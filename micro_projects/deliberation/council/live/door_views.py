@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, current_app, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
@@ -27,7 +26,7 @@ def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
 
 @bp.get("/sessions/<code>/door")
 @allow("session.door")
-def door(code: str) -> Any:
+def door(code: str) -> str:
     """Show the check-in QR code, for a tablet at the door of the meeting room."""
     session, place = _get_permitted_session(code)
     return render_template(
@@ -46,7 +45,7 @@ def _get_current_slot() -> int:
 
 @bp.get("/sessions/<code>/door.svg")
 @allow("session.door")
-def door_code(code: str) -> Any:
+def door_code(code: str) -> ResponseReturnValue:
     """Return the session's current check-in QR code as an uncached SVG."""
     session, _ = _get_permitted_session(code)
     text = door_rules.code(door_actions.secret(), session.code, _get_current_slot())
@@ -60,7 +59,7 @@ def door_code(code: str) -> Any:
 
 @bp.get("/sessions/<code>/door/<given>")
 @allow("session.check_in_at_door")
-def scanned(code: str, given: str) -> Any:
+def scanned(code: str, given: str) -> str:
     """Verify a scanned door code and show the button that confirms check-in."""
     session, place = queries.session_and_place(code)
     require(session.state in ("checking_in", "open"), refusals.NOT_CHECKING_IN)
@@ -70,7 +69,7 @@ def scanned(code: str, given: str) -> Any:
 
 @bp.post("/sessions/<code>/door")
 @allow("session.check_in_at_door")
-def check_in_at_door(code: str) -> Any:
+def check_in_at_door(code: str) -> ResponseReturnValue:
     """Check the current member in with their scan token and redirect to their seat page."""
     session = queries.session(code)
     with begin_write() as at:

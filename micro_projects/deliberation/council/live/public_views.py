@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
-from typing import Any
 
 from flask import Response, render_template, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live import state_cache
@@ -16,14 +16,14 @@ from micro_projects.web.context import now
 
 @bp.get("/sessions/<code>/projector")
 @allow("session.read")
-def projector(code: str) -> Any:
+def projector(code: str) -> ResponseReturnValue:
     """Show the read-only projector view of a session: current item, motion, quorum, speaker and result."""
     return _render_live_page("deliberation/council/live/projector.html", code)
 
 
 @bp.get("/sessions/<code>/live")
 @allow("session.read")
-def live_page(code: str) -> Any:
+def live_page(code: str) -> ResponseReturnValue:
     """Show the read-only live view of a session for mobile phones."""
     return _render_live_page("deliberation/council/live/live.html", code)
 
@@ -36,7 +36,7 @@ def _render_live_page(template: str, code: str) -> str:
 
 @bp.get("/sessions/<code>/state")
 @allow("session.read")
-def state(code: str) -> Any:
+def state(code: str) -> ResponseReturnValue:
     """Return a council session's public state as JSON, for pages that poll every second.
 
     Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` query

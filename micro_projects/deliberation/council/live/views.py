@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.apologies import queries as apology_queries
@@ -37,7 +37,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/sessions/<code>/chair")
 @allow("session.chair")
-def chair(code: str) -> Any:
+def chair(code: str) -> ResponseReturnValue:
     """Show the moderator's page for running a session: attendance, quorum and the current vote."""
     return chair_page(code)
 
@@ -69,7 +69,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
 
 @bp.get("/sessions/<code>/seat")
 @allow("session.seat")
-def seat(code: str) -> Any:
+def seat(code: str) -> ResponseReturnValue:
     """Show a member's page for a session: their recusals, the current item and their vote."""
     return seat_page(code)
 
@@ -105,7 +105,7 @@ def build_error_renderer(code: str, own: bool, form: Form) -> Page:
     return lambda refused: page(code, extra=format_refusal_lines(refused) or format_errors(form))
 
 
-def redirect_to_session(code: str, own: bool) -> Any:
+def redirect_to_session(code: str, own: bool) -> ResponseReturnValue:
     """Redirect to the member's seat page if `own` is true, otherwise to the chair's page."""
     return redirect(url_for("council.seat" if own else "council.chair", code=code), 303)
 
@@ -166,7 +166,7 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
 
 @bp.post("/sessions/<code>/begin")
 @allow("session.begin")
-def begin(code: str) -> Any:
+def begin(code: str) -> ResponseReturnValue:
     """Start check-in for a session."""
     session = queries.session(code)
     with begin_write() as at:
@@ -176,7 +176,7 @@ def begin(code: str) -> Any:
 
 @bp.post("/sessions/<code>/attendance")
 @allow("session.check_in")
-def check_in(code: str) -> Any:
+def check_in(code: str) -> ResponseReturnValue:
     """Check in the members the chair selected (or all but those), or the current member as attending online."""
     session = queries.session(code)
     if request.form.get("channel") == "others":
@@ -192,7 +192,7 @@ def check_in(code: str) -> Any:
 
 @bp.post("/sessions/<code>/leave")
 @allow("session.leave")
-def leave(code: str) -> Any:
+def leave(code: str) -> ResponseReturnValue:
     """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
@@ -204,7 +204,7 @@ def leave(code: str) -> Any:
 
 @bp.post("/sessions/<code>/recusals")
 @allow("session.recuse")
-def recuse(code: str) -> Any:
+def recuse(code: str) -> ResponseReturnValue:
     """Recuse the current member, or the members the chair selected, from an agenda item."""
     session = queries.session(code)
     form = Recuse()
@@ -227,7 +227,7 @@ def recuse(code: str) -> Any:
 
 @bp.post("/sessions/<code>/open")
 @allow("session.open")
-def open_session(code: str) -> Any:
+def open_session(code: str) -> ResponseReturnValue:
     """Open a session, provided that it has a quorum."""
     session = queries.session(code)
     with begin_write() as at:
@@ -237,7 +237,7 @@ def open_session(code: str) -> Any:
 
 @bp.post("/sessions/<code>/items/<int:number>/open")
 @allow("item.open")
-def open_item(code: str, number: int) -> Any:
+def open_item(code: str, number: int) -> ResponseReturnValue:
     """Open an agenda item for discussion."""
     session = queries.session(code)
     item = queries.item(session.id, number)
@@ -248,7 +248,7 @@ def open_item(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/items/<int:number>/put-off")
 @allow("item.put_off")
-def put_off(code: str, number: int) -> Any:
+def put_off(code: str, number: int) -> ResponseReturnValue:
     """Postpone an agenda item to the next session."""
     session = queries.session(code)
     item = queries.item(session.id, number)
@@ -259,7 +259,7 @@ def put_off(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/close")
 @allow("session.close")
-def close(code: str) -> Any:
+def close(code: str) -> ResponseReturnValue:
     """Close a session, which drafts its minutes, and redirect to them."""
     session = queries.session(code)
     with begin_write() as at:
@@ -269,7 +269,7 @@ def close(code: str) -> Any:
 
 @bp.post("/sessions/<code>/adjourn")
 @allow("session.adjourn")
-def adjourn(code: str) -> Any:
+def adjourn(code: str) -> ResponseReturnValue:
     """Adjourn a session for lack of quorum."""
     session = queries.session(code)
     with begin_write() as at:
@@ -279,7 +279,7 @@ def adjourn(code: str) -> Any:
 
 @bp.post("/sessions/<code>/move")
 @allow("session.move")
-def move_session(code: str) -> Any:
+def move_session(code: str) -> ResponseReturnValue:
     """Change a session's time or venue, keeping its agenda and papers."""
     session = queries.session(code)
     form = MoveSession()
@@ -296,7 +296,7 @@ def move_session(code: str) -> Any:
 
 @bp.post("/sessions/<code>/cancel")
 @allow("session.cancel")
-def cancel(code: str) -> Any:
+def cancel(code: str) -> ResponseReturnValue:
     """Cancel a session before its start time."""
     session = queries.session(code)
     form = Reason()

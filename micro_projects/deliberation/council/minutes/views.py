@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
@@ -33,7 +34,7 @@ from micro_projects.web.transactions import begin_create
 
 @bp.get("/sessions/<code>/minutes")
 @allow("session.read")
-def minutes(code: str) -> Any:
+def minutes(code: str) -> ResponseReturnValue:
     """Show a session's minutes, with the correction and signing forms that the user may use."""
     return _render_minutes_page(code)
 
@@ -118,14 +119,14 @@ def _read_edited_paragraph(paragraphs: int, form: Suggest) -> int:
     return number if 1 <= number <= paragraphs else 0
 
 
-def _redirect_to_minutes(code: str) -> Any:
+def _redirect_to_minutes(code: str) -> ResponseReturnValue:
     """Redirect to the session's minutes."""
     return redirect(url_for("council.minutes", code=code), 303)
 
 
 @bp.post("/sessions/<code>/lot")
 @allow("minutes.name_lot")
-def name_lot(code: str) -> Any:
+def name_lot(code: str) -> ResponseReturnValue:
     """Announce the source and time of the public number that will seed the random draw of the minutes' signers."""
     session = queries.session(code)
     form = AnnounceDrawForm()
@@ -141,7 +142,7 @@ def name_lot(code: str) -> Any:
 
 @bp.post("/sessions/<code>/lot-number")
 @allow("minutes.enter_number")
-def enter_number(code: str) -> Any:
+def enter_number(code: str) -> ResponseReturnValue:
     """Enter the public number that seeds the random draw of the minutes' signers.
 
     A second person's matching entry runs the draw.
@@ -158,7 +159,7 @@ def enter_number(code: str) -> Any:
 
 @bp.post("/sessions/<code>/suggestions")
 @allow("minutes.suggest")
-def suggest(code: str) -> Any:
+def suggest(code: str) -> ResponseReturnValue:
     """Submit a proposed correction to the minutes."""
     session = queries.session(code)
     form = Suggest()
@@ -173,7 +174,7 @@ def suggest(code: str) -> Any:
 
 @bp.post("/sessions/<code>/suggestions/<int:number>")
 @allow("minutes.decide_suggestion")
-def decide_suggestion(code: str, number: int) -> Any:
+def decide_suggestion(code: str, number: int) -> ResponseReturnValue:
     """Accept or reject a proposed correction to the minutes."""
     session = queries.session(code)
     form = DecideSuggestion()
@@ -193,7 +194,7 @@ def decide_suggestion(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/sign")
 @allow("minutes.sign")
-def sign(code: str) -> Any:
+def sign(code: str) -> ResponseReturnValue:
     """Sign the minutes, provided that they have not changed since the page was shown."""
     session = queries.session(code)
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page
@@ -32,7 +31,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/sessions/<code>/items/<int:number>/motions")
 @allow("motion.move")
-def move(code: str, number: int) -> Any:
+def move(code: str, number: int) -> ResponseReturnValue:
     """Submit a motion on an agenda item: a main motion, an amendment or a procedural motion."""
     session = queries.session(code)
     people = read_selected_members()
@@ -57,7 +56,7 @@ def move(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/items/new")
 @allow("motion.move")
-def move_new(code: str) -> Any:
+def move_new(code: str) -> ResponseReturnValue:
     """Handle the form that appends a new topic and its motion to an open council session's agenda.
 
     The mover is the current user, or the member selected in the form when the chair acts on their behalf.
@@ -78,7 +77,7 @@ def move_new(code: str) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/second")
 @allow("motion.second")
-def second(code: str, number: int) -> Any:
+def second(code: str, number: int) -> ResponseReturnValue:
     """Second a motion, as the current member or as the chair on a member's behalf."""
     session = queries.session(code)
     people = read_selected_members()
@@ -91,7 +90,7 @@ def second(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/reword")
 @allow("motion.reword")
-def reword(code: str, number: int) -> Any:
+def reword(code: str, number: int) -> ResponseReturnValue:
     """Correct the text of a motion that has not been seconded yet."""
     session = queries.session(code)
     form = Move()
@@ -107,7 +106,7 @@ def reword(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/withdraw")
 @allow("motion.withdraw")
-def withdraw(code: str, number: int) -> Any:
+def withdraw(code: str, number: int) -> ResponseReturnValue:
     """Withdraw a motion, as its mover or as the chair on the mover's behalf."""
     session = queries.session(code)
     people = read_selected_members()
@@ -119,7 +118,7 @@ def withdraw(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/fall")
 @allow("motion.let_fall")
-def let_fall(code: str, number: int) -> Any:
+def let_fall(code: str, number: int) -> ResponseReturnValue:
     """Record that a motion fails because nobody seconded it."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -130,7 +129,7 @@ def let_fall(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/split")
 @allow("motion.divide")
-def divide(code: str, number: int) -> Any:
+def divide(code: str, number: int) -> ResponseReturnValue:
     """Split a motion at the selected text positions into parts that are voted on separately."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -149,7 +148,7 @@ def divide(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/ask-secret")
 @allow("motion.ask_secret")
-def ask_secret(code: str, number: int) -> Any:
+def ask_secret(code: str, number: int) -> ResponseReturnValue:
     """Record the current member's request for a secret vote on a motion."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -160,7 +159,7 @@ def ask_secret(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/office")
 @allow("motion.decide_in_office")
-def decide_in_office(code: str, number: int) -> Any:
+def decide_in_office(code: str, number: int) -> ResponseReturnValue:
     """Submit the sub-district's decision on a motion that the council referred to it."""
     session = queries.session(code)
     form = OfficeDecision()

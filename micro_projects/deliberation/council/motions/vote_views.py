@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
@@ -27,7 +26,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/sessions/<code>/motions/<int:number>/call")
 @allow("motion.call")
-def call_vote(code: str, number: int) -> Any:
+def call_vote(code: str, number: int) -> ResponseReturnValue:
     """Start the vote on a motion, as an open, roll-call or secret vote."""
     session = queries.session(code)
     form = read_choice("form", vote_rules.FORMS)
@@ -39,7 +38,7 @@ def call_vote(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/vote")
 @allow("motion.vote")
-def vote(code: str, number: int) -> Any:
+def vote(code: str, number: int) -> ResponseReturnValue:
     """Cast or change the current member's vote on a motion."""
     session = queries.session(code)
     choice = read_choice("choice", rules.VOTES)
@@ -51,7 +50,7 @@ def vote(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/votes")
 @allow("motion.record_vote")
-def record_votes(code: str, number: int) -> Any:
+def record_votes(code: str, number: int) -> ResponseReturnValue:
     """Record, as the chair, the votes that members gave by show of hands or by voice."""
     session = queries.session(code)
     if request.form.get("choice") == "others":
@@ -70,7 +69,7 @@ def record_votes(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/pass-over")
 @allow("motion.pass_over")
-def pass_over(code: str, number: int) -> Any:
+def pass_over(code: str, number: int) -> ResponseReturnValue:
     """Skip the member who does not answer in a roll call."""
     session = queries.session(code)
     people = read_selected_members()
@@ -83,7 +82,7 @@ def pass_over(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/call-off")
 @allow("motion.call_off")
-def call_off(code: str, number: int) -> Any:
+def call_off(code: str, number: int) -> ResponseReturnValue:
     """Abort a secret vote that has too few ballots or has lost its key."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -94,7 +93,7 @@ def call_off(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/motions/<int:number>/declare")
 @allow("motion.declare")
-def declare(code: str, number: int) -> Any:
+def declare(code: str, number: int) -> ResponseReturnValue:
     """Declare the computed result of the vote on a motion."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -105,7 +104,7 @@ def declare(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/joint-vote")
 @allow("motion.call")
-def call_joint_vote(code: str) -> Any:
+def call_joint_vote(code: str) -> ResponseReturnValue:
     """Call one vote on the ticked agenda items."""
     session = queries.session(code)
     numbers = set(request.form.getlist("item", type=int))
@@ -120,7 +119,7 @@ def call_joint_vote(code: str) -> Any:
 
 @bp.post("/sessions/<code>/items/<int:number>/separate")
 @allow("session.separate_item")
-def request_separate_vote(code: str, number: int) -> Any:
+def request_separate_vote(code: str, number: int) -> ResponseReturnValue:
     """Keep an agenda item out of any joint vote."""
     session = queries.session(code)
     item = queries.item(session.id, number)

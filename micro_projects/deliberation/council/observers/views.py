@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places.models import Place
@@ -28,7 +27,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/sessions/<code>/observe")
 @allow("observer.sign_up")
-def observe(code: str) -> Any:
+def observe(code: str) -> ResponseReturnValue:
     """Sign up the current user, or a resident assisted by a community worker, to observe a session."""
     form = AssistedResidentForm()
     return handle_form(
@@ -41,7 +40,7 @@ def observe(code: str) -> Any:
 
 @bp.post("/sessions/<code>/observe/cancel")
 @allow("observer.cancel")
-def observe_no_more(code: str) -> Any:
+def observe_no_more(code: str) -> ResponseReturnValue:
     """Cancel a sign-up to observe a session."""
     form = AssistedResidentForm()
     with begin_write() as at:
@@ -49,7 +48,7 @@ def observe_no_more(code: str) -> Any:
     return _redirect_after_sign_up(code, form)
 
 
-def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> Any:
+def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> ResponseReturnValue:
     """Redirect a resident to the session page, or an assisting community worker to the observer list."""
     endpoint = "council.observers" if form.entry.data else "council.session"
     return redirect(url_for(endpoint, code=code), 303)
@@ -57,7 +56,7 @@ def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> Any:
 
 @bp.get("/sessions/<code>/observers")
 @allow("observer.see")
-def observers(code: str) -> Any:
+def observers(code: str) -> str:
     """Show a session's observer list to staff."""
     session, place = _get_permitted_session(code)
     return render_template(
@@ -72,7 +71,7 @@ def observers(code: str) -> Any:
 
 @bp.get("/sessions/<code>/observers.pdf")
 @allow("observer.see")
-def observers_sheet(code: str) -> Any:
+def observers_sheet(code: str) -> ResponseReturnValue:
     """Return the observer list as a PDF, for signing at the door."""
     _get_permitted_session(code)
     return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-observers")

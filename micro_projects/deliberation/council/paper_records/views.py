@@ -6,9 +6,9 @@ import json
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.actions import attach_file
@@ -43,7 +43,7 @@ from micro_projects.web.preview import publish
 
 @bp.route("/sessions/<code>/paper", methods=["GET", "POST"])
 @allow("session.enter_record")
-def enter_record(code: str) -> Any:
+def enter_record(code: str) -> ResponseReturnValue:
     """Enter or correct a session's paper record."""
     session, place = session_queries.session_and_place(code)
     permit(get_actor(), "session.enter_record", place.id, place.path)
@@ -148,7 +148,7 @@ def _require_same_record(session: CouncilSession) -> None:
 
 @bp.post("/sessions/<code>/paper/confirm")
 @allow("session.review_record")
-def confirm_record(code: str) -> Any:
+def confirm_record(code: str) -> ResponseReturnValue:
     """Confirm the paper record, after a preview of the minutes and notices that this publishes."""
     session = session_queries.session(code)
 
@@ -168,7 +168,7 @@ def confirm_record(code: str) -> Any:
 
 @bp.post("/sessions/<code>/paper/return")
 @allow("session.review_record")
-def return_record(code: str) -> Any:
+def return_record(code: str) -> ResponseReturnValue:
     """Send the paper record back to the moderator."""
     session = session_queries.session(code)
     form = ReturnForm()
@@ -188,7 +188,7 @@ def return_record(code: str) -> Any:
 
 @bp.post("/sessions/<code>/not-held")
 @allow("session.enter_record")
-def report_not_held(code: str) -> Any:
+def report_not_held(code: str) -> ResponseReturnValue:
     """Publish that a session did not take place."""
     session = session_queries.session(code)
     form = Reason()

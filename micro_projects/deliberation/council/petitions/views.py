@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council import refusals
@@ -25,7 +25,7 @@ from micro_projects.web.preview import publish
 
 @bp.post("/c/<place>/sessions/requirement")
 @allow("requirement.start")
-def start_requirement(place: str) -> Any:
+def start_requirement(place: str) -> ResponseReturnValue:
     """Start a petition to convene a session, adding the first signature."""
     community = place_queries.community(place)
     form = PetitionForm()
@@ -44,7 +44,7 @@ def start_requirement(place: str) -> Any:
 
 @bp.post("/c/<place>/sessions/requirement/sign")
 @allow("requirement.sign")
-def sign_requirement(place: str) -> Any:
+def sign_requirement(place: str) -> ResponseReturnValue:
     """Sign the open petition to convene a session, provided that it is still the one the page showed."""
     community = place_queries.community(place)
     form = AssistedResidentForm()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as place_queries
@@ -31,7 +32,7 @@ SIZES = (288, 640)
 
 @bp.get("/c/<place>/council/register")
 @allow("council.read")
-def interest_register(place: str) -> Any:
+def interest_register(place: str) -> str:
     """Show every council member's declared interests, including ended ones and who has declared nothing."""
     community = place_queries.community(place)
     return render_template(
@@ -46,7 +47,7 @@ def interest_register(place: str) -> Any:
 
 @bp.route("/c/<place>/council/interests", methods=["GET", "POST"])
 @allow("council.declare_interests")
-def interests(place: str) -> Any:
+def interests(place: str) -> ResponseReturnValue:
     """Show the current member's declarations of interest, or submit a new one."""
     community = place_queries.community(place)
     form = DeclareInterest()
@@ -94,7 +95,7 @@ def _render_own_interests(place: Place, form: DeclareInterest, extra: Any = None
 
 @bp.post("/c/<place>/council/interests/<int:interest>/end")
 @allow("council.declare_interests")
-def end_interest(place: str, interest: int) -> Any:
+def end_interest(place: str, interest: int) -> ResponseReturnValue:
     """End one of the current member's declarations of interest."""
     community = place_queries.community(place)
     with publish() as at:
@@ -104,7 +105,7 @@ def end_interest(place: str, interest: int) -> Any:
 
 @bp.route("/c/<place>/council/interests/<int:interest>/point", methods=["GET", "POST"])
 @allow("council.declare_interests")
-def interest_point(place: str, interest: int) -> Any:
+def interest_point(place: str, interest: int) -> ResponseReturnValue:
     """Show a map on which a member marks a declared property, or store the clicked location, which stays private."""
     community = place_queries.community(place)
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)

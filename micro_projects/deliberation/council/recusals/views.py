@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -28,7 +29,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.get("/sessions/<code>/recusals")
 @allow("session.read")
-def recusals(code: str) -> Any:
+def recusals(code: str) -> ResponseReturnValue:
     """Show each agenda item's recusals, their reasons and any challenges."""
     session, place = queries.session_and_place(code)
     return _render_recusals_page(session, place, ChallengeForm(None))
@@ -100,7 +101,7 @@ def _render_recusals_page(
 
 @bp.post("/sessions/<code>/challenges")
 @allow("session.challenge")
-def challenge(code: str) -> Any:
+def challenge(code: str) -> ResponseReturnValue:
     """Submit a written challenge that a member has a conflict of interest in an item."""
     session, place = queries.session_and_place(code)
     form = ChallengeForm()

@@ -6,6 +6,7 @@ from datetime import date, datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import queries as people_queries
@@ -35,7 +36,7 @@ def today() -> date:
 
 @bp.get("/c/<place>/council")
 @allow("council.read")
-def members(place: str) -> Any:
+def members(place: str) -> str:
     """Show a community's council seats, members and vacancies. A member also sees their upcoming recusals."""
     community = place_queries.community(place)
     actor = get_actor_or_none()
@@ -88,7 +89,7 @@ def _build_add_form(place: Place) -> AddMember:
 
 @bp.get("/c/<place>/council/new")
 @allow("council.add_member")
-def add_member(place: str) -> Any:
+def add_member(place: str) -> ResponseReturnValue:
     """Show the form for registering a member chosen in a regular election."""
     community = place_queries.community(place)
     _require_permission("council.add_member", community)
@@ -97,7 +98,7 @@ def add_member(place: str) -> Any:
 
 @bp.post("/c/<place>/council/new")
 @allow("council.add_member")
-def add_member_post(place: str) -> Any:
+def add_member_post(place: str) -> ResponseReturnValue:
     """Register a member chosen in a regular election."""
     community = place_queries.community(place)
     _require_permission("council.add_member", community)
@@ -138,7 +139,7 @@ def _render_form_page(
 
 @bp.route("/c/<place>/council/<token>/end", methods=["GET", "POST"])
 @allow("council.end_member")
-def end_member(place: str, token: str) -> Any:
+def end_member(place: str, token: str) -> ResponseReturnValue:
     """Show or submit the form that ends a member's term early."""
     community = place_queries.community(place)
     form = EndMember()
@@ -161,7 +162,7 @@ def end_member(place: str, token: str) -> Any:
 
 @bp.route("/c/<place>/council/resign", methods=["GET", "POST"])
 @allow("council.resign")
-def resign(place: str) -> Any:
+def resign(place: str) -> ResponseReturnValue:
     """Show or submit the form with which the current member resigns."""
     community = place_queries.community(place)
     form = Resign()

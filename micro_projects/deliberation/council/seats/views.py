@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.places import queries as place_queries
@@ -30,7 +31,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/c/<place>/council/seats/<int:number>")
 @allow("council.read")
-def council_seat(place: str, number: int) -> Any:
+def council_seat(place: str, number: int) -> ResponseReturnValue:
     """Show one council seat with its past and present members, vacancy and by-elections."""
     return _render_seat_page(place_queries.community(place), number)
 
@@ -66,7 +67,7 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
 
 @bp.route("/c/<place>/council/seats/new", methods=["GET", "POST"])
 @allow("council.add_seat")
-def add_seat(place: str) -> Any:
+def add_seat(place: str) -> ResponseReturnValue:
     """Show or submit the form for creating a council seat."""
     community = place_queries.community(place)
     form = AddSeat()
@@ -94,7 +95,7 @@ def add_seat(place: str) -> Any:
 
 @bp.route("/c/<place>/council/seats/<int:number>/by-election", methods=["GET", "POST"])
 @allow("seat.announce")
-def announce(place: str, number: int) -> Any:
+def announce(place: str, number: int) -> ResponseReturnValue:
     """Show or submit the form for announcing a by-election for a seat."""
     community = place_queries.community(place)
     form = Announce()
@@ -121,7 +122,7 @@ def announce(place: str, number: int) -> Any:
     )
 
 
-def _redirect_to_seat(place: str, number: int) -> Any:
+def _redirect_to_seat(place: str, number: int) -> ResponseReturnValue:
     """Redirect to the council seat's page."""
     return redirect(url_for("council.council_seat", place=place, number=number), 303)
 
@@ -152,7 +153,7 @@ def _read_votes() -> dict[int, int]:
 
 @bp.post("/c/<place>/council/seats/<int:number>/count")
 @allow("seat.count")
-def count(place: str, number: int) -> Any:
+def count(place: str, number: int) -> ResponseReturnValue:
     """Submit the vote counts, or the draw's public number, for a seat's by-election."""
     community = place_queries.community(place)
     form = Count()
@@ -176,7 +177,7 @@ def count(place: str, number: int) -> Any:
 
 @bp.post("/c/<place>/council/seats/<int:number>/certify")
 @allow("seat.certify")
-def certify(place: str, number: int) -> Any:
+def certify(place: str, number: int) -> ResponseReturnValue:
     """Certify a seat's counted by-election, which seats the winner."""
     community = place_queries.community(place)
     return handle_form(
@@ -192,19 +193,19 @@ def certify(place: str, number: int) -> Any:
 
 @bp.post("/c/<place>/council/seats/<int:number>/void")
 @allow("seat.count")
-def void_before(place: str, number: int) -> Any:
+def void_before(place: str, number: int) -> ResponseReturnValue:
     """Void an announced by-election that could not be held."""
     return _handle_void_form(place, number)
 
 
 @bp.post("/c/<place>/council/seats/<int:number>/not-certified")
 @allow("seat.certify")
-def not_certified(place: str, number: int) -> Any:
+def not_certified(place: str, number: int) -> ResponseReturnValue:
     """Void a counted by-election that the supervisors decline to certify."""
     return _handle_void_form(place, number)
 
 
-def _handle_void_form(place: str, number: int) -> Any:
+def _handle_void_form(place: str, number: int) -> ResponseReturnValue:
     """Handle the form that voids a seat's latest by-election."""
     community = place_queries.community(place)
     form = Void()

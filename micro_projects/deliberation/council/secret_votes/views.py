@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
@@ -25,7 +26,7 @@ from micro_projects.web.transactions import begin_attempt, begin_write
 
 @bp.post("/sessions/<code>/motions/<int:number>/slips")
 @allow("motion.give_slip")
-def give_slip(code: str, number: int) -> Any:
+def give_slip(code: str, number: int) -> ResponseReturnValue:
     """Issue a one-time voting code for each selected member and redirect to the page that displays them."""
     session = queries.session(code)
     people = read_selected_members()
@@ -44,7 +45,7 @@ def give_slip(code: str, number: int) -> Any:
 
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
 @allow("motion.give_slip")
-def slips(code: str, number: int) -> Any:
+def slips(code: str, number: int) -> ResponseReturnValue:
     """Display the voting codes just issued.
 
     They can be reloaded for 15 minutes; after that, redirect to the chair's page.
@@ -66,7 +67,7 @@ def slips(code: str, number: int) -> Any:
 
 @bp.get("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
-def tablet(code: str) -> Any:
+def tablet(code: str) -> ResponseReturnValue:
     """Show the shared tablet's secret voting form, which retains nothing from the previous voter."""
     return _render_tablet_page(code)
 
@@ -89,7 +90,7 @@ def _render_tablet_page(code: str, errors: list[str] | None = None, status: int 
 
 @bp.post("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
-def tablet_vote(code: str) -> Any:
+def tablet_vote(code: str) -> ResponseReturnValue:
     """Cast a secret ballot with a one-time code, then redirect to an empty form."""
     session = queries.session(code)
     try:

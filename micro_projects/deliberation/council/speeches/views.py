@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any
 
 from flask import request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import (
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/sessions/<code>/speeches")
 @allow("speech.ask")
-def ask_to_speak(code: str) -> Any:
+def ask_to_speak(code: str) -> ResponseReturnValue:
     """Request the floor for the current member, or for the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
@@ -41,7 +41,7 @@ def ask_to_speak(code: str) -> Any:
 
 @bp.post("/sessions/<code>/speeches/<int:number>/give")
 @allow("speech.give")
-def give_word(code: str, number: int) -> Any:
+def give_word(code: str, number: int) -> ResponseReturnValue:
     """Give the floor to a waiting member, with a reason if they are not next in order."""
     session = queries.session(code)
     form = OutOfTurn()
@@ -53,7 +53,7 @@ def give_word(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/speeches/<int:number>/end")
 @allow("speech.end")
-def end_speech(code: str, number: int) -> Any:
+def end_speech(code: str, number: int) -> ResponseReturnValue:
     """End a speech in progress."""
     session = queries.session(code)
     speech = speech_queries.speech(session.id, number)
@@ -64,7 +64,7 @@ def end_speech(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/speeches/<int:number>/said")
 @allow("speech.write_down")
-def write_down(code: str, number: int) -> Any:
+def write_down(code: str, number: int) -> ResponseReturnValue:
     """Save the chair's summary of a speech for the minutes."""
     session = queries.session(code)
     form = SpeechSummaryForm()
@@ -78,7 +78,7 @@ def write_down(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/speeches/<int:number>/rule")
 @allow("speech.rule")
-def rule_on_point(code: str, number: int) -> Any:
+def rule_on_point(code: str, number: int) -> ResponseReturnValue:
     """Submit the chair's ruling on a point of order."""
     session = queries.session(code)
     form = Ruling()
@@ -91,7 +91,7 @@ def rule_on_point(code: str, number: int) -> Any:
 
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
 @allow("speech.withdraw")
-def withdraw_speech(code: str, number: int) -> Any:
+def withdraw_speech(code: str, number: int) -> ResponseReturnValue:
     """Withdraw a pending request to speak."""
     session = queries.session(code)
     speech = speech_queries.speech(session.id, number)
@@ -105,7 +105,7 @@ def _is_own_speech(person_id: int) -> bool:
     return person_id == get_actor().id and request.form.get("from") != "chair"
 
 
-def _handle_chair_form(code: str, form: Form, action: Callable[[datetime], object]) -> Any:
+def _handle_chair_form(code: str, form: Form, action: Callable[[datetime], object]) -> ResponseReturnValue:
     """Validate the form, run `action` in a write transaction and return to the chair's page."""
     return handle_form(
         form,

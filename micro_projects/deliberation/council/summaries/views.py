@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -35,7 +36,7 @@ def show_summary(place: str, year: Slug) -> str:
 
 @bp.post("/c/<place>/<cycle:year>/summary")
 @allow("deliberation.summarise")
-def publish_summary(place: str, year: Slug) -> Any:
+def publish_summary(place: str, year: Slug) -> ResponseReturnValue:
     """Close the discussion and publish its summary."""
     cycle = cycle_queries.cycle(place, year)
     form = SummaryForm()
@@ -57,7 +58,7 @@ def publish_summary(place: str, year: Slug) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/summary/request-session")
 @allow("deliberation.request_session")
-def request_deliberation(place: str, year: Slug) -> Any:
+def request_deliberation(place: str, year: Slug) -> ResponseReturnValue:
     """Ask for a deliberation session."""
     cycle = cycle_queries.cycle(place, year)
     return handle_form(

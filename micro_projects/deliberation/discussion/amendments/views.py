@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion import queries, rules
@@ -34,7 +35,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/proposals/<code>/amend")
 @allow("deliberation.amend")
-def amend(code: str) -> Any:
+def amend(code: str) -> ResponseReturnValue:
     """Show the amendment form, prefilled with the proposal's current text."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     form = AmendForm()
@@ -46,7 +47,7 @@ def amend(code: str) -> Any:
 
 @bp.post("/proposals/<code>/amend")
 @allow("deliberation.amend")
-def amend_post(code: str) -> Any:
+def amend_post(code: str) -> ResponseReturnValue:
     """Publish a new version of a proposal's text (P7)."""
     form = AmendForm()
     proposal = proposal_queries.by_code(code)
@@ -84,7 +85,7 @@ def _render_amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
 
 @bp.get("/proposals/<code>/merge")
 @allow("deliberation.merge")
-def offering(code: str) -> Any:
+def offering(code: str) -> ResponseReturnValue:
     """Show the merge offer form, with the proposal's current text as the draft of the joint text."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     form = MergeForm()
@@ -96,7 +97,7 @@ def offering(code: str) -> Any:
 
 @bp.post("/proposals/<code>/merge")
 @allow("deliberation.merge")
-def offer(code: str) -> Any:
+def offer(code: str) -> ResponseReturnValue:
     """Submit an offer to merge proposals, for the other authors to answer (P7)."""
     form = MergeForm()
     proposal = proposal_queries.by_code(code)
@@ -138,14 +139,14 @@ def _render_offer_page(
 
 @bp.get("/merges/<token>")
 @allow("deliberation.read")
-def merge(token: str) -> Any:
+def merge(token: str) -> ResponseReturnValue:
     """Show a merge offer: the joint text compared with each proposal, and the authors' answers."""
     return _render_merge_page(token)
 
 
 @bp.post("/merges/<token>")
 @allow("deliberation.answer_merge")
-def merge_post(token: str) -> Any:
+def merge_post(token: str) -> ResponseReturnValue:
     """Submit an author's agreement to, or refusal of, a merge offer (P7)."""
     form = AnswerMergeForm()
     offer = queries.merge(token)

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
@@ -40,19 +41,19 @@ def address(code: str) -> str:
 
 @bp.get("/proposals/<code>/discussion")
 @allow("deliberation.read")
-def discussion(code: str) -> Any:
+def discussion(code: str) -> ResponseReturnValue:
     """Show a proposal's comments and questions."""
     return discussion_page(code, CommentOrQuestionForm(resident=request.args.get("resident")))
 
 
 @bp.post("/proposals/<code>/comments")
 @allow("deliberation.comment")
-def comment(code: str) -> Any:
+def comment(code: str) -> ResponseReturnValue:
     """Post a comment or a question on a proposal."""
     return handle_post_form(code, CommentOrQuestionForm())
 
 
-def handle_post_form(code: str, form: CommentOrQuestionForm) -> Any:
+def handle_post_form(code: str, form: CommentOrQuestionForm) -> ResponseReturnValue:
     """Handle the form on a proposal's discussion page: post it as a question if it names a role to answer,
     otherwise as a comment. Redirects, or redisplays the page with errors.
     """
@@ -127,14 +128,14 @@ def _load_public_proposal_page(code: str) -> ProposalPage:
 
 @bp.get("/proposals/<code>/discussion/<token>")
 @allow("deliberation.read")
-def thread(code: str, token: str) -> Any:
+def thread(code: str, token: str) -> ResponseReturnValue:
     """Show one comment with its replies."""
     return _render_thread_page(code, token, ReplyForm())
 
 
 @bp.post("/proposals/<code>/discussion/<token>/replies")
 @allow("deliberation.comment")
-def reply(code: str, token: str) -> Any:
+def reply(code: str, token: str) -> ResponseReturnValue:
     """Post a reply to a comment."""
     form = ReplyForm()
     proposal = proposal_queries.by_code(code)
@@ -154,7 +155,7 @@ def reply(code: str, token: str) -> Any:
     )
 
 
-def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
+def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> str:
     """Render a top-level comment with one page of its replies and the reply form."""
     actor = get_actor_or_none()
     proposal_page = _load_public_proposal_page(code)
@@ -176,7 +177,7 @@ def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ())
 
 @bp.get("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
-def revise(code: str, token: str) -> Any:
+def revise(code: str, token: str) -> ResponseReturnValue:
     """Show the form for editing the current user's own comment."""
     proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
@@ -187,7 +188,7 @@ def revise(code: str, token: str) -> Any:
 
 @bp.post("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
-def revise_post(code: str, token: str) -> Any:
+def revise_post(code: str, token: str) -> ResponseReturnValue:
     """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
     form = RevisionForm()
     proposal_page = _load_public_proposal_page(code)

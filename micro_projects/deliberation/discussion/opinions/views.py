@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
@@ -34,7 +35,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/proposals/<code>/opinion")
 @allow("deliberation.read")
-def opinions(code: str) -> Any:
+def opinions(code: str) -> str:
     """Show a proposal's legality, feasibility and price opinions, with their authors, versions and supporting
     material.
     """
@@ -93,7 +94,7 @@ def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
 
 @bp.get("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
-def opinion(code: str, opinion_kind: str) -> Any:
+def opinion(code: str, opinion_kind: str) -> ResponseReturnValue:
     """Show the form for one kind of opinion, with the proposal's text."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     return _render_opinion_page(
@@ -114,7 +115,7 @@ def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
 
 @bp.post("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
-def opinion_post(code: str, opinion_kind: str) -> Any:
+def opinion_post(code: str, opinion_kind: str) -> ResponseReturnValue:
     """Submit an opinion on a proposal's current version (P7)."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposal_queries.by_code(code)
@@ -166,14 +167,14 @@ def _render_opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> st
 
 @bp.get("/proposals/<code>/quotation")
 @allow("deliberation.quotation")
-def quotation(code: str) -> Any:
+def quotation(code: str) -> ResponseReturnValue:
     """Show the moderator's form for recording a commissioned quotation."""
     return _render_quotation_page(code, QuotationForm())
 
 
 @bp.post("/proposals/<code>/quotation")
 @allow("deliberation.quotation")
-def quotation_post(code: str) -> Any:
+def quotation_post(code: str) -> ResponseReturnValue:
     """Record a commissioned quotation when the opinions are overdue (P7)."""
     form = QuotationForm()
     proposal = proposal_queries.by_code(code)

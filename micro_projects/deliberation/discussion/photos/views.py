@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import rules as file_rules
 from micro_projects.community.files.views import build_file_response
@@ -16,7 +16,7 @@ from micro_projects.web.context import get_actor_or_none
 
 @bp.get("/said/<token>/photo/<int:width>")
 @allow("deliberation.read")
-def said_photo(token: str, width: int) -> Any:
+def said_photo(token: str, width: int) -> ResponseReturnValue:
     """Serve a comment's or question's photo at one of the stored widths. If hidden, only its author gets it."""
     contribution = require_found(moderation_queries.find_contribution(token), file_rules.NO_FILE)
     is_author = (actor := get_actor_or_none()) is not None and actor.person_id == contribution.author_id

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from werkzeug.datastructures import MultiDict
 
 from micro_projects.community.places import queries as place_queries
@@ -32,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.post("/proposals/<code>/questions")
 @allow("deliberation.ask")
-def ask(code: str) -> Any:
+def ask(code: str) -> ResponseReturnValue:
     """Post a question from ``to_role`` and ``question`` fields, by converting them to the combined comment form."""
     form = QuestionForm()
     form_data = {"stance": f"{ASKING}{form.to_role.data or '?'}", "text": form.question.data or ""}
@@ -42,14 +43,14 @@ def ask(code: str) -> Any:
 
 @bp.get("/questions/<token>/answer")
 @allow("deliberation.answer")
-def answer(token: str) -> Any:
+def answer(token: str) -> ResponseReturnValue:
     """Show the form for answering a question."""
     return _render_answer_page(token, AnswerForm())
 
 
 @bp.post("/questions/<token>/answer")
 @allow("deliberation.answer")
-def answer_post(token: str) -> Any:
+def answer_post(token: str) -> ResponseReturnValue:
     """Submit the public answer to a question."""
     form = AnswerForm()
     (question, proposal) = queries.question(token)
@@ -83,7 +84,7 @@ def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
 
 @bp.get("/c/<place>/<cycle:year>/questions")
 @allow("deliberation.read")
-def questions(place: str, year: Slug) -> Any:
+def questions(place: str, year: Slug) -> str:
     """Show a cycle's unanswered questions, or all of them with ``?show=all``."""
     actor = get_actor_or_none()
     cycle = cycle_queries.cycle(place, year)

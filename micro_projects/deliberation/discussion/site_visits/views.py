@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
@@ -42,7 +43,7 @@ def _build_visits_url(code: str) -> str:
 
 @bp.get("/proposals/<code>/visits")
 @allow("deliberation.read")
-def visits(code: str) -> Any:
+def visits(code: str) -> str:
     """Show a proposal's site visits, with their participants and findings."""
     actor = get_actor_or_none()
     proposal_page = proposal_page_queries.load_proposal_page(code)
@@ -67,14 +68,14 @@ def visits(code: str) -> Any:
 
 @bp.get("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
-def new_visit(code: str) -> Any:
+def new_visit(code: str) -> ResponseReturnValue:
     """Show the form for planning a site visit."""
     return _render_plan_page(code, PlanForm())
 
 
 @bp.post("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
-def plan_visit(code: str) -> Any:
+def plan_visit(code: str) -> ResponseReturnValue:
     """Announce a site visit from the submitted form."""
     form = PlanForm()
     proposal = proposal_queries.by_code(code)
@@ -110,14 +111,14 @@ def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
 
 @bp.get("/visits/<token>/join")
 @allow("deliberation.join_visit")
-def joining_visit(token: str) -> Any:
+def joining_visit(token: str) -> ResponseReturnValue:
     """Show the form with which a community worker signs a resident up for a site visit."""
     return _render_join_page(token, JoinForm())
 
 
 @bp.post("/visits/<token>/join")
 @allow("deliberation.join_visit")
-def join_visit(token: str) -> Any:
+def join_visit(token: str) -> ResponseReturnValue:
     """Sign the current user, or a resident assisted by a community worker, up for a site visit."""
     (visit, proposal) = queries.visit(token)
     form = JoinForm()
@@ -145,7 +146,7 @@ def _render_join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
 
 @bp.post("/visits/<token>/leave")
 @allow("deliberation.leave_visit")
-def leave_visit(token: str) -> Any:
+def leave_visit(token: str) -> ResponseReturnValue:
     """Withdraw the current user's sign-up for a site visit."""
     visit, proposal = queries.visit(token)
     with begin_write() as at:
@@ -155,14 +156,14 @@ def leave_visit(token: str) -> Any:
 
 @bp.get("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
-def cancelling_visit(token: str) -> Any:
+def cancelling_visit(token: str) -> ResponseReturnValue:
     """Show the form for cancelling a site visit."""
     return _render_planner_page("deliberation/discussion/visits/visit_cancel.html", token, CancelForm())
 
 
 @bp.post("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
-def cancel_visit(token: str) -> Any:
+def cancel_visit(token: str) -> ResponseReturnValue:
     """Cancel a site visit with the submitted reason."""
     forget_submissions()
     form = CancelForm()
@@ -180,7 +181,7 @@ def cancel_visit(token: str) -> Any:
 
 @bp.get("/visits/<token>/report")
 @allow("deliberation.report_visit")
-def reporting_visit(token: str) -> Any:
+def reporting_visit(token: str) -> ResponseReturnValue:
     """Show the form for a site visit's report."""
     visit, _ = queries.visit(token)
     return _render_planner_page(
@@ -190,7 +191,7 @@ def reporting_visit(token: str) -> Any:
 
 @bp.post("/visits/<token>/report")
 @allow("deliberation.report_visit")
-def report_visit(token: str) -> Any:
+def report_visit(token: str) -> ResponseReturnValue:
     """Submit a site visit's report. Photos are decoded before the write transaction begins."""
     visit, proposal = queries.visit(token)
     form = _build_report_form(visit)

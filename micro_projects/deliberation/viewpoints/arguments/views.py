@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.discussion import rules as discussion_rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
@@ -37,14 +38,14 @@ def address(code: str) -> str:
 
 @bp.get("/proposals/<code>/arguments")
 @allow("viewpoint.read")
-def arguments(code: str) -> Any:
+def arguments(code: str) -> ResponseReturnValue:
     """Show all of a proposal's arguments in rank order, with the form for adding one."""
     return _render_arguments_page(code, ArgumentForm())
 
 
 @bp.post("/proposals/<code>/arguments")
 @allow("argument.write")
-def write(code: str) -> Any:
+def write(code: str) -> ResponseReturnValue:
     """Add the submitted argument to a proposal."""
     form = ArgumentForm()
 
@@ -98,7 +99,7 @@ def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> st
 
 @bp.post("/proposals/<code>/arguments/<int:number>/mark")
 @allow("argument.mark")
-def mark(code: str, number: int) -> Any:
+def mark(code: str, number: int) -> ResponseReturnValue:
     """Record the user's agreement or disagreement with an argument."""
     Form().validate()
     with begin_write() as at:
@@ -112,14 +113,14 @@ def mark(code: str, number: int) -> Any:
 
 @bp.get("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
-def picking(code: str, token: str) -> Any:
+def picking(code: str, token: str) -> ResponseReturnValue:
     """Show the form for quoting a comment as an argument."""
     return _render_quote_form(code, token, None)
 
 
 @bp.post("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
-def pick(code: str, token: str) -> Any:
+def pick(code: str, token: str) -> ResponseReturnValue:
     """Add the submitted passage of a comment to the proposal's arguments."""
     form = PickForm()
 

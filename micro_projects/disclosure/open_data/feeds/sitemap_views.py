@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import datetime
-from typing import Any
 from xml.etree import ElementTree as Xml
 
 from flask import Response, current_app, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.feeds import sitemap_queries
@@ -29,7 +29,7 @@ SUBJECTS = {
 
 @bp.get("/sitemap.xml")
 @allow("open_data.read")
-def sitemap() -> Any:
+def sitemap() -> ResponseReturnValue:
     """Serve the sitemap index."""
     names = ["pages", *sitemap_queries.list_nonempty_parts()]
     return _build_xml_response(
@@ -39,7 +39,7 @@ def sitemap() -> Any:
 
 @bp.get("/sitemap/<name>.xml")
 @allow("open_data.read")
-def sitemap_part(name: str) -> Any:
+def sitemap_part(name: str) -> ResponseReturnValue:
     """Serve one sitemap part: the general pages, or one kind of page within an id range."""
     if name == "pages":
         return _build_xml_response("urlset", "url", _list_general_urls())

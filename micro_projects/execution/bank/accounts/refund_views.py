@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -35,7 +34,7 @@ def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow
 
 @bp.route("/projects/<code>/sources/<int:number>/account", methods=["GET", "POST"])
 @allow("bank.enter_refund_account")
-def refund_account(code: str, number: int) -> Any:
+def refund_account(code: str, number: int) -> ResponseReturnValue:
     """Show or process the form for entering a contributor's refund account."""
     project, pledge = _load_permitted_pledge(code, number, "bank.enter_refund_account")
     form = Account(holder=pledge.name if pledge.party == "organisation" else "")
@@ -61,7 +60,7 @@ def refund_account(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/sources/<int:number>/account/check", methods=["GET", "POST"])
 @allow("bank.check_account")
-def check_refund_account(code: str, number: int) -> Any:
+def check_refund_account(code: str, number: int) -> ResponseReturnValue:
     """Show or process the form on which finance verifies a refund account by call-back."""
     project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
     live_accounts = account_queries.usable_or_pending(pledge.name, pledge=pledge.id)
@@ -89,7 +88,7 @@ def check_refund_account(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/sources/<int:number>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
-def refuse_refund_account(code: str, number: int) -> Any:
+def refuse_refund_account(code: str, number: int) -> ResponseReturnValue:
     """Show or process the form for rejecting a refund account that failed the call-back."""
     project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
     return rejection_page.refuse(

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.bank import queries, refusals
@@ -35,7 +34,7 @@ def _can_be_paid(contractor: Contractor) -> bool:
 
 @bp.route("/contractor/account", methods=["GET", "POST"])
 @allow("bank.enter_account")
-def firm_account() -> Any:
+def firm_account() -> ResponseReturnValue:
     """Show or process the form on which a contractor enters its bank account."""
     contractor = award_queries.contractor_of(get_actor().id)
     if contractor is None:
@@ -57,7 +56,7 @@ def firm_account() -> Any:
 
 @bp.route("/contractors/<credit_code>/account", methods=["GET", "POST"])
 @allow("bank.check_account")
-def check_account(credit_code: str) -> Any:
+def check_account(credit_code: str) -> ResponseReturnValue:
     """Show or process the form on which finance verifies a contractor's account by call-back."""
     contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     live_accounts = queries.live_accounts(contractor=contractor.firm.id)
@@ -91,7 +90,7 @@ def check_account(credit_code: str) -> Any:
 
 @bp.route("/contractors/<credit_code>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
-def refuse_account(credit_code: str) -> Any:
+def refuse_account(credit_code: str) -> ResponseReturnValue:
     """Show or process the form for rejecting a contractor's pending bank account."""
     contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     return rejection_page.refuse(
@@ -107,7 +106,7 @@ def refuse_account(credit_code: str) -> Any:
 
 @bp.route("/c/<place>/bank/account", methods=["GET", "POST"])
 @allow("bank.open_account")
-def paying_account(place: str) -> Any:
+def paying_account(place: str) -> ResponseReturnValue:
     """Show or process the form for registering the account that pays the area's projects."""
     area = get_permitted_place(place, "bank.open_account")
     account = queries.paying_account(area.id)

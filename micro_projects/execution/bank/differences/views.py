@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -35,7 +34,7 @@ MOST = 50
 
 @bp.get("/c/<place>/<cycle:year>/bank")
 @allow("bank.read")
-def differences(place: str, year: Slug) -> Any:
+def differences(place: str, year: Slug) -> str:
     """Show the public comparison of a cycle's ledger with the bank statements."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -66,7 +65,7 @@ def differences(place: str, year: Slug) -> Any:
 
 @bp.post("/projects/<code>/payments/<int:number>/received")
 @allow("bank.confirm_receipt")
-def received(code: str, number: int) -> Any:
+def received(code: str, number: int) -> ResponseReturnValue:
     """Record the contractor's confirmation that a payment arrived, then redirect to the payment."""
     project = project_queries.project(code)
     with begin_write() as at:
@@ -76,7 +75,7 @@ def received(code: str, number: int) -> Any:
 
 @bp.get("/projects/<code>/payments/<int:number>/receipt.pdf")
 @allow("bank.read")
-def receipt(code: str, number: int) -> Any:
+def receipt(code: str, number: int) -> ResponseReturnValue:
     """Send the printable PDF receipt for a payment. It contains no account number or personal name."""
     return documents.send_pdf(lambda: _build_receipt(code, number), f"{code}-P{number}")
 

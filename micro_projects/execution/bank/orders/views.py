@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import pgettext
 from wtforms.fields import SelectChoice
@@ -45,7 +46,7 @@ AT_ONCE = 12
 
 @bp.get("/c/<place>/bank")
 @allow("bank.look")
-def overview(place: str) -> Any:
+def overview(place: str) -> str:
     """Show an area's bank overview: outstanding work, payment orders and statements."""
     area = get_permitted_place(place, "bank.look")
     by = get_actor()
@@ -87,7 +88,7 @@ def _build_page_url(place: str, after: dict[str, int], name: str, key: str = "")
 
 @bp.route("/c/<place>/bank/orders/new", methods=["GET", "POST"])
 @allow("bank.order")
-def new_order(place: str) -> Any:
+def new_order(place: str) -> ResponseReturnValue:
     """Show or process the form for selecting payments and refunds for a new order."""
     area = get_permitted_place(place, "bank.order")
     require(queries.paying_account(area.id), refusals.NO_PAYING_ACCOUNT)
@@ -139,7 +140,7 @@ def _format_payment_label(payment: UnorderedPayment) -> str:
 
 @bp.get("/c/<place>/bank/orders/<int:number>")
 @allow("bank.look")
-def order(place: str, number: int) -> Any:
+def order(place: str, number: int) -> str:
     """Show a payment order and its payments."""
     area = get_permitted_place(place, "bank.look")
     by = get_actor()
@@ -168,7 +169,7 @@ def order(place: str, number: int) -> Any:
 
 @bp.post("/c/<place>/bank/orders/<int:number>/file")
 @allow("bank.take_file")
-def take_file(place: str, number: int) -> Any:
+def take_file(place: str, number: int) -> ResponseReturnValue:
     """Generate and send the order's bank file in the requested format. It is neither stored nor cached."""
     area = get_permitted_place(place, "bank.take_file")
     form = request.form.get("form", "")
@@ -187,7 +188,7 @@ def take_file(place: str, number: int) -> Any:
 
 @bp.route("/c/<place>/bank/orders/<int:number>/sent", methods=["GET", "POST"])
 @allow("bank.send_order")
-def send_order(place: str, number: int) -> Any:
+def send_order(place: str, number: int) -> ResponseReturnValue:
     """Show the confirmation page or, on POST, mark the order as handed to the bank."""
     area = get_permitted_place(place, "bank.send_order")
     if request.method != "POST":
@@ -202,7 +203,7 @@ def send_order(place: str, number: int) -> Any:
 
 @bp.route("/c/<place>/bank/orders/<int:number>/not-paid", methods=["GET", "POST"])
 @allow("bank.not_paid")
-def not_paid(place: str, number: int) -> Any:
+def not_paid(place: str, number: int) -> ResponseReturnValue:
     """Show or process the form for reporting payments of an order that the bank did not make."""
     area = get_permitted_place(place, "bank.not_paid")
     form = NotPaid()
@@ -235,7 +236,7 @@ def not_paid(place: str, number: int) -> Any:
 
 @bp.route("/c/<place>/bank/orders/<int:number>/call-off", methods=["GET", "POST"])
 @allow("bank.call_off_order")
-def call_off(place: str, number: int) -> Any:
+def call_off(place: str, number: int) -> ResponseReturnValue:
     """Show or process the form for cancelling an order that never reached the bank."""
     area = get_permitted_place(place, "bank.call_off_order")
     form = Reason()

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -30,7 +30,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])
 @allow("bank.settle")
-def explain_lines(place: str) -> Any:
+def explain_lines(place: str) -> ResponseReturnValue:
     """Show or process the form that finds similar bank lines and explains them together.
 
     The `look` button only searches.
@@ -108,7 +108,7 @@ def _format_line_label(candidate: UnrelatedLine) -> str:
 
 @bp.get("/c/<place>/bank/rules")
 @allow("bank.look")
-def line_rules(place: str) -> Any:
+def line_rules(place: str) -> str:
     """List the area's saved rules for explaining bank lines, including deactivated ones."""
     area = get_permitted_place(place, "bank.look")
     return render_template(
@@ -127,7 +127,7 @@ def _can_reconcile(place: Place) -> bool:
 
 @bp.post("/c/<place>/bank/rules/<int:number>/end")
 @allow("bank.settle")
-def end_line_rule(place: str, number: int) -> Any:
+def end_line_rule(place: str, number: int) -> ResponseReturnValue:
     """Deactivate a saved rule for explaining bank lines and redirect to the list."""
     area = get_permitted_place(place, "bank.settle")
     with begin_write() as now:

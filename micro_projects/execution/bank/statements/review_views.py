@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -30,7 +30,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])
 @allow("bank.review")
-def review_explanations(place: str) -> Any:
+def review_explanations(place: str) -> ResponseReturnValue:
     """Show or process the form for confirming or rejecting other people's explanations of bank lines."""
     area = get_permitted_place(place, "bank.review")
     form = ReviewExplanations()
@@ -99,7 +99,7 @@ def _format_review_label(pending: PendingReview, author: str) -> str:
 
 @bp.get("/c/<place>/bank/explained")
 @allow("bank.look")
-def explained_lines(place: str) -> Any:
+def explained_lines(place: str) -> str:
     """List the bank lines explained as not project money, optionally filtered by ``month``."""
     area = get_permitted_place(place, "bank.look")
     month = request.args.get("month", type=_parse_month)
@@ -125,7 +125,7 @@ def _parse_month(text: str) -> date:
 
 @bp.post("/c/<place>/bank/lines/details")
 @allow("bank.read_lines")
-def read_lines(place: str) -> Any:
+def read_lines(place: str) -> str:
     """Show an auditor the payee, bank text and reason of lines, in this response only."""
     area = get_permitted_place(place, "bank.read_lines")
     with begin_write() as now:

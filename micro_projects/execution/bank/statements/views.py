@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -60,7 +60,7 @@ def _require_paying_accounts(place: Place) -> Sequence[PayingAccount]:
 
 @bp.route("/c/<place>/bank/statements/new", methods=["GET", "POST"])
 @allow("bank.import_statement")
-def new_statement(place: str) -> Any:
+def new_statement(place: str) -> ResponseReturnValue:
     """Show the upload form; on POST, list invalid rows, preview the statement (`look`), or import and match it."""
     area = get_permitted_place(place, "bank.import_statement")
     form = Upload()
@@ -179,7 +179,7 @@ def _render_upload_page(
 
 @bp.get("/c/<place>/bank/statements/<int:number>")
 @allow("bank.look")
-def statement(place: str, number: int) -> Any:
+def statement(place: str, number: int) -> str:
     """Show a page of a statement's lines with their reconciliation status."""
     area = get_permitted_place(place, "bank.look")
     bank_statement = statement_queries.statement(area.id, number)
@@ -204,7 +204,7 @@ def _prepare_lines(place: Place, rows: Sequence[statement_queries.BankRow]) -> l
 
 @bp.get("/c/<place>/bank/lines")
 @allow("bank.look")
-def undecided(place: str) -> Any:
+def undecided(place: str) -> str:
     """List the area's unreconciled bank lines."""
     area = get_permitted_place(place, "bank.look")
     accounts = [account.id for account in _require_paying_accounts(area)]
@@ -221,7 +221,7 @@ def undecided(place: str) -> Any:
 
 @bp.post("/c/<place>/bank/match")
 @allow("bank.match")
-def match(place: str) -> Any:
+def match(place: str) -> ResponseReturnValue:
     """Run automatic matching again and redirect to the unreconciled lines."""
     area = get_permitted_place(place, "bank.match")
     with begin_write() as at:
@@ -231,7 +231,7 @@ def match(place: str) -> Any:
 
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>", methods=["GET", "POST"])
 @allow("bank.settle")
-def settle(place: str, number: int, line: int) -> Any:
+def settle(place: str, number: int, line: int) -> ResponseReturnValue:
     """Show or process the form for matching or explaining one bank line."""
     area = get_permitted_place(place, "bank.settle")
     form = ReconcileLineForm()
@@ -278,7 +278,7 @@ def _get_match_version(line_id: int) -> int:
 
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>/undo", methods=["GET", "POST"])
 @allow("bank.undo_match")
-def undo_match(place: str, number: int, line: int) -> Any:
+def undo_match(place: str, number: int, line: int) -> ResponseReturnValue:
     """Show or process the form for undoing a bank line's match or explanation."""
     area = get_permitted_place(place, "bank.undo_match")
     form = Reason()

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, render_template
 from flask_babel import gettext as _
 
@@ -25,7 +23,7 @@ from micro_projects.web.context import get_actor
 
 @bp.get("/c/<place>/bank/vouchers")
 @allow("bank.voucher")
-def vouchers(place: str) -> Any:
+def vouchers(place: str) -> str:
     """Show a period's payments with their budget codes, and the grants that fund them."""
     area = get_permitted_place(place, "bank.voucher")
     (since, until) = requested_date_range()
@@ -60,7 +58,7 @@ def voucher_file(place: str, form: str) -> Response:
 
 @bp.get("/c/<place>/bank/invoices")
 @allow("bank.voucher")
-def invoice_register(place: str) -> Any:
+def invoice_register(place: str) -> str:
     """Show the invoices submitted in a period."""
     area = get_permitted_place(place, "bank.voucher")
     (since, until) = requested_date_range()

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -32,7 +32,7 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 @bp.route("/c/<place>/<cycle:year>/money/freezes/new", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
-def new_freeze(place: str, year: Slug) -> Any:
+def new_freeze(place: str, year: Slug) -> ResponseReturnValue:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -62,7 +62,7 @@ def new_freeze(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/money/freezes/<int:number>")
 @allow("funds.read")
-def freeze(place: str, year: Slug, number: int) -> Any:
+def freeze(place: str, year: Slug, number: int) -> str:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -103,7 +103,7 @@ def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
 
 @bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
-def ask_thaw(place: str, year: Slug, number: int) -> Any:
+def ask_thaw(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Show and handle the form for recording the document that lifts a freeze."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -131,7 +131,7 @@ STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
 
 @bp.post("/c/<place>/<cycle:year>/money/freezes/<int:number>/<any(confirm, decline, keep, lift):step>")
 @allow("funds.confirm_freeze")
-def decide_freeze(place: str, year: Slug, number: int, step: str) -> Any:
+def decide_freeze(place: str, year: Slug, number: int, step: str) -> ResponseReturnValue:
     """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -29,7 +30,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 @bp.get("/c/<place>/<cycle:year>/money/strikes")
 @allow("funds.read")
-def strikes(place: str, year: Slug) -> Any:
+def strikes(place: str, year: Slug) -> str:
     """List a cycle's reversible and reversed income entries, newest first, optionally for one project."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -49,7 +50,7 @@ def strikes(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/money/strikes/<int:number>")
 @allow("funds.read")
-def strike(place: str, year: Slug, number: int) -> Any:
+def strike(place: str, year: Slug, number: int) -> str:
     """Show an income entry, its reversal status and the actions open to the viewer."""
     cycle = cycle_queries.cycle(place, year)
     actor = get_actor_or_none()
@@ -86,7 +87,7 @@ def _handle_reversal_form(
     form: Form,
     action: Callable[[Cycle, datetime], Any],
     **page_context: Any,
-) -> Any:
+) -> ResponseReturnValue:
     """Show or process a form about reversing the ledger income entry `number`, after checking the permission `act`.
 
     `action` runs on a valid POST, unless another reversal was proposed after the page was shown.
@@ -118,7 +119,7 @@ def _handle_reversal_form(
 
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
 @allow("funds.propose_strike")
-def propose_strike(place: str, year: Slug, number: int) -> Any:
+def propose_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Show and handle the form for proposing to reverse an income entry."""
     form = ReversalReasonForm()
     return _handle_reversal_form(
@@ -132,7 +133,7 @@ def propose_strike(place: str, year: Slug, number: int) -> Any:
 
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
-def confirm_strike(place: str, year: Slug, number: int) -> Any:
+def confirm_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Show and handle the second person's confirmation of a proposed reversal."""
     return _handle_reversal_form(
         *(place, year, number, "funds.confirm_strike", Form()),
@@ -145,7 +146,7 @@ def confirm_strike(place: str, year: Slug, number: int) -> Any:
 
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
-def decline_strike(place: str, year: Slug, number: int) -> Any:
+def decline_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Show and handle the form for rejecting a proposed reversal."""
     form = ReversalReasonForm()
     return _handle_reversal_form(

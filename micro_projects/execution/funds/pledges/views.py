@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -28,7 +29,7 @@ from micro_projects.web.forms import Form
 
 @bp.get("/projects/<code>/sources")
 @allow("funds.read")
-def sources(code: str) -> Any:
+def sources(code: str) -> str:
     """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
     balances = funds_queries.balances(project.id)
@@ -58,7 +59,7 @@ def _get_project_title(project: SubjectRow) -> str:
 
 def _handle_pledge_form(
     code: str, act: str, form: Form, action: Callable[[SubjectRow, datetime], Any], **context: Any
-) -> Any:
+) -> ResponseReturnValue:
     """Check the permission `act`, then show or process a pledge form and redirect to the funding sources page."""
     project = queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
@@ -76,7 +77,7 @@ def _handle_pledge_form(
 
 @bp.route("/projects/<code>/sources/new", methods=["GET", "POST"])
 @allow("funds.agree")
-def new_pledge(code: str) -> Any:
+def new_pledge(code: str) -> ResponseReturnValue:
     """Show and handle the form for recording a pledge."""
     form = AgreePledge()
 
@@ -100,7 +101,7 @@ def new_pledge(code: str) -> Any:
 
 @bp.route("/projects/<code>/sources/<int:number>/arrived", methods=["GET", "POST"])
 @allow("funds.contribute")
-def contribute(code: str, number: int) -> Any:
+def contribute(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for recording money received under a pledge."""
     form = RecordContribution()
 
@@ -123,7 +124,7 @@ def contribute(code: str, number: int) -> Any:
 
 @bp.route("/projects/<code>/sources/<int:number>/end", methods=["GET", "POST"])
 @allow("funds.agree")
-def end_pledge(code: str, number: int) -> Any:
+def end_pledge(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for cancelling a pledge under which nothing was received."""
     form = ReasonForm()
 

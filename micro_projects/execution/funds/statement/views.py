@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -54,7 +55,7 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
 
 @bp.get("/c/<place>/<cycle:year>/money/statement")
 @allow("funds.read")
-def statement(place: str, year: Slug) -> Any:
+def statement(place: str, year: Slug) -> str:
     """Show a cycle's annual financial statement."""
     context = _load_statement_context(place, year)
     figures: Statement = context["statement"]
@@ -76,7 +77,7 @@ def statement(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/money/statement.pdf")
 @allow("funds.read")
-def statement_pdf(place: str, year: Slug) -> Any:
+def statement_pdf(place: str, year: Slug) -> ResponseReturnValue:
     """Return a cycle's annual financial statement as a PDF."""
     return documents.send_pdf(
         lambda: _build_statement_document(_load_statement_context(place, year), year), f"{place}-{year}-money"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -26,7 +27,7 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 @bp.route("/c/<place>/<cycle:year>/money/top-ups/new", methods=["GET", "POST"])
 @allow("funds.record_top_up")
-def new_top_up(place: str, year: Slug) -> Any:
+def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
     """Show and handle the form for recording a top-up."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -53,7 +54,7 @@ def new_top_up(place: str, year: Slug) -> Any:
 
 @bp.get("/c/<place>/<cycle:year>/money/top-ups/<int:number>")
 @allow("funds.read")
-def top_up(place: str, year: Slug, number: int) -> Any:
+def top_up(place: str, year: Slug, number: int) -> str:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
@@ -83,7 +84,7 @@ def _can_confirm_top_ups(cycle: Cycle) -> bool:
 
 @bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/confirm")
 @allow("funds.confirm_top_up")
-def confirm_top_up(place: str, year: Slug, number: int) -> Any:
+def confirm_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)
@@ -93,7 +94,7 @@ def confirm_top_up(place: str, year: Slug, number: int) -> Any:
 
 @bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/decline")
 @allow("funds.confirm_top_up")
-def decline_top_up(place: str, year: Slug, number: int) -> Any:
+def decline_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
     """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -23,7 +22,7 @@ from micro_projects.web.preview import publish
 
 @bp.get("/c/<place>/<int:year>/batches")
 @allow("funds.read")
-def year_budget(place: str, year: int) -> Any:
+def year_budget(place: str, year: int) -> str:
     """Show the year's budget, what each batch has used, what is open and what keeps the year from closing."""
     community = place_queries.community(place)
     batches = cycle_queries.list_batches(community.id, year)
@@ -57,7 +56,7 @@ def year_budget(place: str, year: int) -> Any:
 
 @bp.post("/c/<place>/<int:year>/batches/close")
 @allow("funds.close_year_early")
-def close_year(place: str, year: int) -> Any:
+def close_year(place: str, year: int) -> ResponseReturnValue:
     """Close the year's accounts early, after a preview."""
     cycle = cycle_queries.cycle(place, year)
     with publish() as now:

@@ -6,6 +6,7 @@ from datetime import date, datetime
 from typing import Any
 
 from flask import make_response, render_template, request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -38,7 +39,7 @@ MOST_OPEN = 20
 
 @bp.get("/audit")
 @allow("audit.read")
-def desk() -> Any:
+def desk() -> str:
     """Show the auditor's dashboard of red flags, running audits and open findings, optionally narrowed by
     ``place``, ``since`` and ``until``.
     """
@@ -79,7 +80,7 @@ def desk() -> Any:
 
 @bp.get("/audit/journal")
 @allow("audit.read")
-def journal() -> Any:
+def journal() -> str:
     """Show the filtered audit trail of the user's audited areas, newest first."""
     form = forms.Filter(request.args)
     form.validate()
@@ -117,7 +118,7 @@ def _to_midnight(day: date | None, days_later: int = 0) -> datetime | None:
 
 @bp.get("/audit/journal/<int:number>")
 @allow("audit.read")
-def entry(number: int) -> Any:
+def entry(number: int) -> ResponseReturnValue:
     """Show one audit-trail entry with the form for unmasking its actor."""
     return _render_entry_page(number, forms.Unmask())
 
@@ -137,7 +138,7 @@ def _render_entry_page(number: int, form: forms.Unmask, *, name: str = "", extra
 
 @bp.post("/audit/journal/<int:number>")
 @allow("audit.unmask")
-def unmask(number: int) -> Any:
+def unmask(number: int) -> ResponseReturnValue:
     """Reveal the real name of an audit-trail entry's actor, in this response only, and record the access."""
     form = forms.Unmask()
 
@@ -159,12 +160,12 @@ def unmask(number: int) -> Any:
 
 @bp.get("/audit/files")
 @allow("audit.read")
-def hidden_files() -> Any:
+def hidden_files() -> ResponseReturnValue:
     """List the non-public files in the user's audited areas."""
     return _render_hidden_files()
 
 
-def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
+def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> ResponseReturnValue:
     """Return the list of non-public files with any error, and the HTTP status."""
     paths = audit_trail_queries.list_audited_paths(get_actor())
     handled = [holding.path for holding in get_actor().bound_by if holding.role in rules.HANDLES]
@@ -182,7 +183,7 @@ def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> A
 
 @bp.post("/audit/files/<token>")
 @allow("audit.unmask")
-def open_file(token: str) -> Any:
+def open_file(token: str) -> ResponseReturnValue:
     """Send a non-public file to an auditor, recording the access and its reason."""
     form = forms.Unmask()
     try:

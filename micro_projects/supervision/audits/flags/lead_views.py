@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import abort, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -63,7 +64,7 @@ def read_selection() -> Selection:
 
 @bp.route("/audit/flags/<flag>", methods=["GET", "POST"])
 @allow("audit.read")
-def show_flag(flag: str) -> Any:
+def show_flag(flag: str) -> ResponseReturnValue:
     """List all of a flag's rows, examined or not; with ``lead``, show one row and take a note on it."""
     if all(check.code != flag for check in catalogue.CHECKS):
         abort(404)
@@ -87,7 +88,7 @@ def show_flag(flag: str) -> Any:
 
 def _examine_lead(
     entry: Entry, results: catalogue.FlagResults, selection: Selection, form: ExaminationForm
-) -> Any:
+) -> ResponseReturnValue:
     """Show a row with its evidence and notes, or save a note."""
     check = results.flags[0].check
     subjects = {code: results.subjects.get(code) for code in list_codes(entry.row)}

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -58,7 +59,7 @@ def load_unrecovered(findings: Iterable[Finding]) -> dict[int, Money | None]:
 
 @bp.get("/findings/new/<kind>/<code>")
 @allow("finding.raise")
-def raise_form(kind: str, code: str) -> Any:
+def raise_form(kind: str, code: str) -> ResponseReturnValue:
     """Show the form for raising a finding about a subject."""
     subject = finding_queries.get_subject(kind, code)
     return _raise_page(subject, _raise_form(subject))
@@ -99,7 +100,7 @@ def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None 
 
 @bp.post("/findings/new/<kind>/<code>")
 @allow("finding.raise")
-def raise_finding(kind: str, code: str) -> Any:
+def raise_finding(kind: str, code: str) -> ResponseReturnValue:
     """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
     subject = finding_queries.get_subject(kind, code)
     form = _raise_form(subject)
@@ -141,7 +142,7 @@ def _create_finding(subject: SubjectRow, form: forms.Raise, at: datetime) -> Fin
 
 @bp.get("/findings/<code>")
 @allow("oversight.read")
-def finding(code: str) -> Any:
+def finding(code: str) -> ResponseReturnValue:
     """Show a finding with its answers and reviews."""
     return _render_finding(finding_queries.finding(code))
 
@@ -225,7 +226,7 @@ def _get_submitted_or_blank_form(typed: Any, kind: type[Any]) -> Any:
 
 @bp.post("/findings/<code>/answer")
 @allow("finding.answer")
-def answer(code: str) -> Any:
+def answer(code: str) -> ResponseReturnValue:
     """Process a written answer to a finding."""
     form = forms.Answer()
 
@@ -248,7 +249,7 @@ def answer(code: str) -> Any:
 
 @bp.post("/findings/<code>/review")
 @allow("finding.review")
-def review(code: str) -> Any:
+def review(code: str) -> ResponseReturnValue:
     """Process the review that accepts a finding's answer or sends it back."""
     form = forms.Review()
 
@@ -263,7 +264,7 @@ def review(code: str) -> Any:
 
 @bp.post("/findings/<code>/recovery")
 @allow("finding.record_recovery")
-def record_recovery(code: str) -> Any:
+def record_recovery(code: str) -> ResponseReturnValue:
     """Book money that came back because of a finding."""
     form = forms.RecoveryForm()
     return _handle_finding_form(
@@ -277,7 +278,7 @@ def record_recovery(code: str) -> Any:
 
 @bp.post("/findings/<code>/drop")
 @allow("finding.review")
-def drop(code: str) -> Any:
+def drop(code: str) -> ResponseReturnValue:
     """Process the withdrawal of an unanswered finding."""
     form = forms.Drop()
     return _handle_finding_form(
@@ -287,14 +288,16 @@ def drop(code: str) -> Any:
 
 @bp.post("/findings/<code>/hold")
 @allow("finding.hold")
-def hold(code: str) -> Any:
+def hold(code: str) -> ResponseReturnValue:
     """Hold the project's next payment on this finding and redirect to it."""
     with publish() as at:
         actions.hold_payments(get_actor(), finding_queries.finding(code), at)
     return redirect(url_for("oversight.finding", code=code), 303)
 
 
-def _handle_finding_form(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
+def _handle_finding_form(
+    code: str, form: Any, write: Callable[[Finding, datetime], None]
+) -> ResponseReturnValue:
     """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
     finding = finding_queries.finding(code)
     return handle_form(
@@ -308,7 +311,7 @@ def _handle_finding_form(code: str, form: Any, write: Callable[[Finding, datetim
 
 @bp.get("/c/<place>/oversight")
 @allow("oversight.read")
-def place(place: str) -> Any:
+def place(place: str) -> str:
     """Show an area's findings and its public unmasking count."""
     where = place_queries.place(place)
     rows = finding_queries.below(where.path, paging.SIZE + 1, after=paging.after_id())

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from flask import current_app, jsonify, render_template, send_from_directory
+from flask.typing import ResponseReturnValue
 from flask_wtf.csrf import generate_csrf
 
 from micro_projects.community.people.queries import vault
@@ -48,7 +49,7 @@ They import each other by unversioned names, so browsers must revalidate them.
 
 @bp.get("/supervise")
 @allow("supervision.tasks")
-def tasks_page() -> Any:
+def tasks_page() -> str:
     """Show the current user's field tasks, from supervision and other packages."""
     own = queries.list_supervised_projects(get_actor().id)
     at = now()
@@ -75,7 +76,7 @@ def phone() -> dict[str, Any]:
 
 @bp.get("/supervise/session")
 @allow("supervision.tasks")
-def session() -> Any:
+def session() -> ResponseReturnValue:
     """Return JSON with the user's token, a CSRF token and the server time, which the phone fetches before
     submitting.
     """
@@ -86,7 +87,7 @@ def session() -> Any:
 
 @bp.get("/supervise/<name>.js")
 @allow("oversight.read")
-def script(name: str) -> Any:
+def script(name: str) -> ResponseReturnValue:
     """Send one of the offline scripts, including the service worker."""
     require(name in SCRIPTS, NOT_FOUND)
     answer = send_from_directory(f"{current_app.static_folder}/js/supervise", f"{name}.js", max_age=0)
@@ -97,7 +98,7 @@ def script(name: str) -> Any:
 
 @bp.get("/supervise/<code>/visit")
 @allow("inspection.record")
-def phone_visit(code: str) -> Any:
+def phone_visit(code: str) -> str:
     """Show the offline-capable site visit form to a serving supervisor."""
     project = project_queries.project(code)
     visit_actions.require_serving(get_actor(), project)
@@ -115,7 +116,7 @@ def phone_visit(code: str) -> Any:
 
 @bp.post("/supervise/<code>/visit")
 @allow("supervision.tasks")
-def send_visit(code: str) -> Any:
+def send_visit(code: str) -> ResponseReturnValue:
     """Store a site visit submitted from a phone, idempotently, and respond with JSON."""
     project = project_queries.project(code)
     form = forms.Visit()
@@ -130,7 +131,7 @@ def send_visit(code: str) -> Any:
 
 @bp.get("/supervise/<code>/milestones/<int:number>")
 @allow("inspection.record")
-def phone_check(code: str, number: int) -> Any:
+def phone_check(code: str, number: int) -> str:
     """Show the offline-capable milestone inspection form with the contractor's evidence."""
     project = project_queries.project(code)
     visit_actions.require_serving(get_actor(), project)
@@ -151,7 +152,7 @@ def phone_check(code: str, number: int) -> Any:
 
 @bp.post("/supervise/<code>/milestones/<int:number>")
 @allow("supervision.tasks")
-def send_check(code: str, number: int) -> Any:
+def send_check(code: str, number: int) -> ResponseReturnValue:
     """Store a milestone inspection submitted from a phone, idempotently, and respond with JSON."""
     project = project_queries.project(code)
     form = Inspect()

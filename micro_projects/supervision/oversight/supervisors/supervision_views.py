@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.inbox.queries import follows
@@ -40,7 +41,7 @@ from micro_projects.web.transactions import begin_write
 
 @bp.get("/projects/<code>/oversight")
 @allow("oversight.read")
-def project(code: str) -> Any:
+def project(code: str) -> str:
     """Show a project's supervisors, site visits, findings and reports."""
     project = project_queries.project(code)
     seats = queries.seats_shown(project.id)
@@ -96,7 +97,7 @@ def _get_viewer_flags(project: Project, seats: Any) -> dict[str, bool]:
 
 @bp.get("/projects/<code>/supervise")
 @allow("oversight.read")
-def call(code: str) -> Any:
+def call(code: str) -> ResponseReturnValue:
     """Show a project's call for supervisors with the application form."""
     project = project_queries.project(code)
     call = queries.supervision(project.id)
@@ -144,7 +145,7 @@ def _get_ineligibility_reason(project: Project, load: int) -> str:
 
 @bp.post("/projects/<code>/supervise")
 @allow("supervision.consent")
-def consent(code: str) -> Any:
+def consent(code: str) -> ResponseReturnValue:
     """Process the current user's application to supervise the project."""
     project = project_queries.project(code)
     form = forms.JoinPanel() if queries.supervision(project.id).panel else forms.Consent()
@@ -159,7 +160,7 @@ def consent(code: str) -> Any:
 
 @bp.post("/projects/<code>/supervise/withdraw")
 @allow("supervision.withdraw")
-def withdraw(code: str) -> Any:
+def withdraw(code: str) -> ResponseReturnValue:
     """Withdraw the current user's application to supervise the project."""
     with begin_write() as at:
         supervision_actions.withdraw(get_actor(), project_queries.project(code), at)
@@ -168,7 +169,7 @@ def withdraw(code: str) -> Any:
 
 @bp.route("/projects/<code>/supervise/lot", methods=["GET", "POST"])
 @allow("supervision.prepare_lot")
-def lot(code: str) -> Any:
+def lot(code: str) -> ResponseReturnValue:
     """Show or process the form that prepares a supervisor draw by naming its public number."""
     project = project_queries.project(code)
     form = forms.PrepareLot()
@@ -203,7 +204,7 @@ def lot(code: str) -> Any:
 
 @bp.route("/projects/<code>/supervise/stand-in", methods=["GET", "POST"])
 @allow("supervision.name_stand_in")
-def name_stand_in(code: str) -> Any:
+def name_stand_in(code: str) -> ResponseReturnValue:
     """Show or process the form that names a council member for a project that nobody else can supervise."""
     project = project_queries.project(code)
     form = forms.NameStandIn()
@@ -237,7 +238,7 @@ def name_stand_in(code: str) -> Any:
 
 @bp.post("/projects/<code>/supervise/leave")
 @allow("supervision.leave")
-def leave(code: str) -> Any:
+def leave(code: str) -> ResponseReturnValue:
     """Resign the current user as the project's supervisor."""
     with publish() as at:
         seat_actions.leave(get_actor(), project_queries.project(code), at)
@@ -246,7 +247,7 @@ def leave(code: str) -> Any:
 
 @bp.get("/projects/<code>/visits/new")
 @allow("inspection.record")
-def visit_form(code: str) -> Any:
+def visit_form(code: str) -> ResponseReturnValue:
     """Redirect the old site visit URL to the offline-capable form."""
     return redirect(url_for("oversight.phone_visit", code=code))
 
@@ -265,7 +266,7 @@ def _visit_page(project: Project, form: forms.Visit, refused: Refused | None = N
 
 @bp.post("/projects/<code>/visits/new")
 @allow("inspection.record")
-def record_visit(code: str) -> Any:
+def record_visit(code: str) -> ResponseReturnValue:
     """Store a site visit submitted as an ordinary form. Photos are decoded before the write transaction."""
     project = project_queries.project(code)
     form = forms.Visit()
@@ -282,7 +283,7 @@ def record_visit(code: str) -> Any:
 
 @bp.get("/inspections/<code>")
 @allow("oversight.read")
-def visit(code: str) -> Any:
+def visit(code: str) -> str:
     """Show a site visit with its checklist and photos."""
     inspection = queries.inspection(code)
     actor = get_actor_or_none()

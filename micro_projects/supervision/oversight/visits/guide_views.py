@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people_queries
@@ -31,7 +30,7 @@ ASKED = ("worker", "officer")
 
 @bp.get("/projects/<code>/supervise/guide")
 @allow("oversight.read")
-def guide(code: str) -> Any:
+def guide(code: str) -> str:
     """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
     project = project_queries.project(code)
     actor = get_actor_or_none()
@@ -60,7 +59,7 @@ def _list_contacts(project: Project) -> list[tuple[str, str]]:
 
 @bp.post("/projects/<code>/supervise/guide")
 @allow("supervision.read_guide")
-def read_guide(code: str) -> Any:
+def read_guide(code: str) -> ResponseReturnValue:
     """Record that the supervisor has read the guide and redirect to their tasks."""
     with begin_write() as at:
         report_actions.confirm_read(get_actor(), project_queries.project(code), at)
@@ -69,14 +68,14 @@ def read_guide(code: str) -> Any:
 
 @bp.get("/projects/<code>/supervise/guide.pdf")
 @allow("oversight.read")
-def guide_sheet(code: str) -> Any:
+def guide_sheet(code: str) -> ResponseReturnValue:
     """Send the supervisors' guide as a PDF."""
     return documents.send_pdf(lambda: _build_guide_document(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
-def guide_large(code: str) -> Any:
+def guide_large(code: str) -> ResponseReturnValue:
     """Send the supervisors' guide as a large-print PDF."""
     return documents.send_pdf(lambda: _build_guide_document(code, large=True), f"{code}-guide-large")
 
@@ -101,7 +100,7 @@ def _build_guide_document(code: str, *, large: bool) -> Document:
 
 @bp.route("/projects/<code>/supervise/report", methods=["GET", "POST"])
 @allow("supervision.report")
-def report_form(code: str) -> Any:
+def report_form(code: str) -> ResponseReturnValue:
     """Show or process the form for a supervisor's final report."""
     project = project_queries.project(code)
     form = forms.Report()

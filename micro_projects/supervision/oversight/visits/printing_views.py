@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.project import page_queries
@@ -18,7 +18,7 @@ from micro_projects.web.pdf.documents import Document
 
 @bp.get("/projects/<code>/visit.pdf")
 @allow("oversight.read")
-def visit_sheet(code: str) -> Any:
+def visit_sheet(code: str) -> ResponseReturnValue:
     """Send a project's blank site visit checklist as a PDF."""
     return documents.send_pdf(lambda: _build_checklist_document(code), f"{code}-visit")
 
