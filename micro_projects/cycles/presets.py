@@ -28,6 +28,7 @@ _BASE = Ruleset(
     evaluation_by_roll=True,
     small_repairs=True,
     urgent_start=True,
+    streamlined=True,
 )
 """What every preset switches on."""
 

@@ -48,6 +48,8 @@ def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
         "skip_repeated_notice",
         "supervisor_panel",
         "urgent_start",
+        "streamlined",
+        "no_objection_box",
     }
     stored = canonical.dump({name: value for name, value in asdict(Ruleset()).items() if name not in added})
     ruleset = Ruleset.thawed(stored)

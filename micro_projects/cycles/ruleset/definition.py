@@ -44,6 +44,8 @@ _OMITTED: dict[str, Any] = {
     "skip_repeated_notice": False,
     "small_repairs": False,
     "urgent_start": False,
+    "streamlined": False,
+    "no_objection_box": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
 
@@ -165,6 +167,8 @@ class Ruleset:
     negative_list: str = ""
     committee_proposals: bool = False
     urgent_start: bool = False
+    streamlined: bool = False
+    no_objection_box: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

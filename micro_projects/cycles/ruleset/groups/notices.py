@@ -37,6 +37,18 @@ NOTICE_RULES = Group(
             unit=YES,
         ),
         RuleSpec(
+            "no_objection_box",
+            N_("不设实体异议箱"),
+            N_("无须开箱检查；书面异议交给公示上写明的人员。"),
+            unit=YES,
+        ),
+        RuleSpec(
+            "streamlined",
+            N_("精简日常手续"),
+            N_("日常事项不抽签；实际情况与计划不符的，说明原因后登记并公开。"),
+            unit=YES,
+        ),
+        RuleSpec(
             "skip_repeated_notice",
             N_("规则不变的批次不再公示"),
             N_("同一年里沿用已生效规则的批次，只在网上公布，不用张贴和等待。"),
