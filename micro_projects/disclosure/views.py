@@ -180,7 +180,7 @@ def report(code: str) -> ResponseReturnValue:
     )
 
 
-def _attach_posting_photo(form: ReportPosted, notice_row: Any, at: Any) -> int | None:
+def _attach_posting_photo(form: ReportPosted, notice_row: Any, at: datetime) -> int | None:
     """Attach the form's photo of a posted notice to the notice's cycle or project; return its file id, or None if
     there is none.
     """

@@ -48,7 +48,7 @@ _XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 
 @bp.before_app_request
-def redirect_to_setup() -> ResponseReturnValue:
+def redirect_to_setup() -> ResponseReturnValue | None:
     """Redirect entry pages to setup until a district exists. Once it does, the process stops checking."""
     if request.endpoint not in _ENTRANCES or current_app.extensions.get(_SETUP_KEY):
         return None

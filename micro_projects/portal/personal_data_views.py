@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from typing import Any
 
 from flask import Response, render_template, url_for
 from flask.typing import ResponseReturnValue
@@ -70,6 +69,6 @@ def close_account() -> ResponseReturnValue:
     )
 
 
-def _sign_out() -> Any:
+def _sign_out() -> ResponseReturnValue:
     """Sign the user out and redirect to the home page."""
     return sign_out_and_redirect(url_for("front.home"))

@@ -49,7 +49,7 @@ def restrict_draft_access() -> None:
 
 
 @bp.before_request
-def redirect_submitted_draft() -> ResponseReturnValue:
+def redirect_submitted_draft() -> ResponseReturnValue | None:
     """Redirect the old URL of a submitted draft to its receipt, and refuse further edits there."""
     code = (request.view_args or {}).get("code", "")
     actor = get_actor_or_none()
@@ -104,7 +104,7 @@ def new_post(place: str, year: Slug) -> ResponseReturnValue:
     )
 
 
-def _create_draft(form: ProposalForm, cycle: Any, at: Any) -> Proposal:
+def _create_draft(form: ProposalForm, cycle: Any, at: datetime) -> Proposal:
     """Create and return a draft proposal from the form's values."""
     return actions.draft(
         get_actor(),

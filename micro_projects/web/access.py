@@ -8,7 +8,6 @@ from functools import wraps
 from typing import Any, TypeVar
 
 from flask import g, redirect, request, url_for
-from flask.typing import ResponseReturnValue
 from flask_login import current_user
 
 from micro_projects.kernel.actor import Actor
@@ -120,7 +119,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
         """Wrap the view with the permission check, and record which permission it needs."""
 
         @wraps(view)
-        def guarded(*args: Any, **kwargs: Any) -> ResponseReturnValue:
+        def guarded(*args: Any, **kwargs: Any) -> object:
             """Try the fast path, if any; otherwise redirect anonymous users to sign in, raise `Refused` (403)
             without the permission, or call the view.
             """

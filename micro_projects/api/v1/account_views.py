@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import abort
+from flask.typing import ResponseReturnValue
 from flask_login import current_user
 from marshmallow import EXCLUDE, Schema, fields
 from marshmallow.validate import Length
@@ -105,7 +106,7 @@ class Follow(Body):
 @allow("api.exchange_code")
 @v1.arguments(TokenRequest, location="form")
 @v1.response(200, Token)
-def issue_token(body: dict[str, Any]) -> Any:
+def issue_token(body: dict[str, Any]) -> ResponseReturnValue:
     """Exchange an authorization code for an access token."""
     app = body["client_id"]
     issued = None
@@ -125,7 +126,7 @@ def issue_token(body: dict[str, Any]) -> Any:
 @v1.arguments(Revocation, location="form", required=False)
 @v1.response(204, description="The bearer token is revoked.")
 @v1.alt_response(200, description="The token in the form is revoked, or was not valid.", success=True)
-def revoke_token(body: dict[str, Any] | None = None) -> Any:
+def revoke_token(body: dict[str, Any] | None = None) -> ResponseReturnValue | None:
     """Sign out: revoke the token in the form or, without one, the bearer token."""
     secret = (body or {}).get("token")
     app = (body or {}).get("client_id")
@@ -154,7 +155,7 @@ def _require_registered(app: str) -> None:
 @allow("api.use")
 @require_token("profile")
 @v1.response(200, Me)
-def get_me() -> Any:
+def get_me() -> dict[str, Any]:
     """Get the resident's public name and community."""
     actor = get_actor()
     identity = {"id": own_queries.derive_app_id(actor.id, current_user.app)} if has_scope("records") else {}
@@ -172,7 +173,7 @@ def get_me() -> Any:
 @require_token("records")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Followed))
-def list_my_follows(query: dict[str, Any]) -> Any:
+def list_my_follows(query: dict[str, Any]) -> dict[str, Any]:
     """List what the resident follows, newest record first."""
     return build_page(own_queries.list_follows(get_actor().id, query), query)
 

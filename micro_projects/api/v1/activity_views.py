@@ -90,7 +90,7 @@ class ActivityRating(Body):
 @allow("project.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, ActivityPage)
-def list_coming_activities(query: dict[str, Any], place: str) -> Any:
+def list_coming_activities(query: dict[str, Any], place: str) -> dict[str, Any]:
     """List a community's coming activities, earliest first.
 
     With the attend scope, it also has the resident's own that were cancelled or await their rating.
@@ -102,7 +102,7 @@ def list_coming_activities(query: dict[str, Any], place: str) -> Any:
 @allow("project.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, ActivityPage)
-def list_project_activities(query: dict[str, Any], code: str) -> Any:
+def list_project_activities(query: dict[str, Any], code: str) -> dict[str, Any]:
     """List all of a project's activities, earliest first."""
     return _build_page(list_for_project(project_queries.project(code), _get_reader_id(), now()), query)
 
@@ -112,7 +112,7 @@ def list_project_activities(query: dict[str, Any], code: str) -> Any:
 @require_token("attend")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, ActivityPage)
-def list_my_activities(query: dict[str, Any]) -> Any:
+def list_my_activities(query: dict[str, Any]) -> dict[str, Any]:
     """List the activities that the resident signed up for or came to, earliest first."""
     return _build_page(list_for_person(get_actor().id, now()), query)
 
@@ -120,7 +120,7 @@ def list_my_activities(query: dict[str, Any]) -> Any:
 @v1.get("/projects/<code>/activities/<int:number>")
 @allow("project.read")
 @v1.response(200, Activity)
-def get_activity(code: str, number: int) -> Any:
+def get_activity(code: str, number: int) -> dict[str, Any]:
     """Get an activity."""
     return _present_activity(_get_listing(code, number))
 

@@ -22,7 +22,7 @@ from micro_projects.api.v1.schemas import (
 from micro_projects.kernel.text import clean_line
 from micro_projects.voting.ballots.forms import WORD, BallotPageState, SubmittedBallot
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.rounds import actions, casting, rules
+from micro_projects.voting.rounds import actions, casting, casting_queries, rules
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -58,7 +58,7 @@ class VoterStatus(Schema):
 @allow("ballot.cast")
 @require_token("vote")
 @v1.response(200, VoterStatus)
-def get_voter_status(code: str) -> Any:
+def get_voter_status(code: str) -> casting_queries.VoterStatus:
     """Get whether the resident has voted, never how."""
     return round_queries.get_voter_status(round_queries.round_or_404(code).id, get_actor().id)
 
@@ -68,7 +68,7 @@ def get_voter_status(code: str) -> Any:
 @require_token("vote")
 @v1.arguments(NewBallot)
 @v1.response(200, Receipt)
-def cast_ballot(body: dict[str, Any], code: str) -> Any:
+def cast_ballot(body: dict[str, Any], code: str) -> dict[str, Any]:
     """Cast a ballot, replacing any earlier electronic one.
 
     To change a vote, use a new Idempotency-Key: choices are not stored with a key, so they cannot be compared.

@@ -93,7 +93,7 @@ class CommentReport(Body):
 @allow("deliberation.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, CommentPage)
-def list_comments(query: dict[str, Any], code: str) -> Any:
+def list_comments(query: dict[str, Any], code: str) -> dict[str, Any]:
     """List a proposal's comments, newest first."""
     proposal = queries.get_public_proposal(code)
     return _build_page(
@@ -105,7 +105,7 @@ def list_comments(query: dict[str, Any], code: str) -> Any:
 @allow("deliberation.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, CommentPage)
-def list_replies(query: dict[str, Any], code: str, comment: str) -> Any:
+def list_replies(query: dict[str, Any], code: str, comment: str) -> dict[str, Any]:
     """List the replies to a comment, oldest first."""
     parent = comment_queries.by_token(comment, queries.get_public_proposal(code).id)
     return _build_page(
@@ -149,7 +149,7 @@ def _build_page(rows: Sequence[comment_queries.DisplayedComment], query: dict[st
 @require_token("comment")
 @v1.arguments(NewComment)
 @v1.response(201, Created)
-def post_comment(body: dict[str, Any], code: str) -> Any:
+def post_comment(body: dict[str, Any], code: str) -> dict[str, Any]:
     """Comment on a proposal."""
     proposal = queries.get_public_proposal(code)
     form = CommentOrQuestionForm(**as_submission(body))
@@ -171,7 +171,7 @@ def post_comment(body: dict[str, Any], code: str) -> Any:
 @require_token("comment")
 @v1.arguments(NewReply)
 @v1.response(201, Created)
-def post_reply(body: dict[str, Any], code: str, comment: str) -> Any:
+def post_reply(body: dict[str, Any], code: str, comment: str) -> dict[str, Any]:
     """Reply to a comment."""
     proposal = queries.get_public_proposal(code)
     form = ReplyForm(**as_submission(body))

@@ -63,7 +63,7 @@ class Batch(Schema):
 @allow("api.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Community))
-def list_communities(query: dict[str, Any]) -> Any:
+def list_communities(query: dict[str, Any]) -> dict[str, Any]:
     """List communities by code."""
     return build_page([*map(_present_area, queries.list_communities(query))], query, itemgetter("code"))
 
@@ -71,7 +71,7 @@ def list_communities(query: dict[str, Any]) -> Any:
 @v1.get("/communities/<place>")
 @allow("api.read")
 @v1.response(200, CommunityDetail)
-def get_community(place: str) -> Any:
+def get_community(place: str) -> dict[str, Any]:
     """Get a community and its grids."""
     community = place_queries.community(place)
     return _present_area(community) | {"grids": map(_present_area, place_queries.grids(community.id))}
@@ -81,7 +81,7 @@ def get_community(place: str) -> Any:
 @allow("api.read")
 @v1.arguments(CommunityQuery, location="query")
 @v1.response(200, define_page(Batch))
-def list_batches(query: dict[str, Any]) -> Any:
+def list_batches(query: dict[str, Any]) -> dict[str, Any]:
     """List opened batches, newest first."""
     return build_page(queries.list_batches(query), query)
 
@@ -89,7 +89,7 @@ def list_batches(query: dict[str, Any]) -> Any:
 @v1.get("/batches/<code>")
 @allow("api.read")
 @v1.response(200, Batch)
-def get_batch(code: str) -> Any:
+def get_batch(code: str) -> dict[str, Any]:
     """Get a batch and its dates."""
     return queries.require_one(queries.list_batches({"code": code}))
 

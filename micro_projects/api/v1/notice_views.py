@@ -78,7 +78,7 @@ class NewObjection(Body):
 @allow("notice.read")
 @v1.arguments(BatchQuery, location="query")
 @v1.response(200, define_page(Notice))
-def list_notices(query: dict[str, Any]) -> Any:
+def list_notices(query: dict[str, Any]) -> dict[str, Any]:
     """List public notices, newest first."""
     rows = queries.list_notices(query)
     return build_page(
@@ -89,7 +89,7 @@ def list_notices(query: dict[str, Any]) -> Any:
 @v1.get("/notices/<code>")
 @allow("notice.read")
 @v1.response(200, NoticeDetail)
-def get_notice(code: str) -> Any:
+def get_notice(code: str) -> dict[str, Any]:
     """Get a notice and its content."""
     posted = page_queries.load_notice_page(code)
     facts = page_queries.facts_of(page_queries.parts(posted.entry))
@@ -114,7 +114,7 @@ def _present_notice(notice: models.Notice, entry: models.LogEntry, community: st
 @require_token("object")
 @v1.arguments(NewObjection)
 @v1.response(201, Created)
-def file_objection(body: dict[str, Any], code: str) -> Any:
+def file_objection(body: dict[str, Any], code: str) -> dict[str, Any]:
     """Object to a notice. What the objection concerns is on hold until it is decided."""
     notice = log_queries.notice(code)
     form = offer_subjects(

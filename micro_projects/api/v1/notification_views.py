@@ -61,7 +61,7 @@ class ReadNotifications(Body):
 @require_token("records")
 @v1.arguments(NotificationQuery, location="query")
 @v1.response(200, define_page(Notification))
-def list_my_notifications(query: dict[str, Any]) -> Any:
+def list_my_notifications(query: dict[str, Any]) -> dict[str, Any]:
     """List the resident's notifications, newest first.
 
     Those about voting rounds, project evaluations and staff work are left out.

@@ -86,7 +86,7 @@ class ObjectionAppeal(Body):
 @require_token("records")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Objection))
-def list_my_objections(query: dict[str, Any]) -> Any:
+def list_my_objections(query: dict[str, Any]) -> dict[str, Any]:
     """List the resident's objections, newest first."""
     rows = own_queries.list_objections(get_actor().id, query)
     return build_page([_present_objection(*row) for row in rows], query)
@@ -95,7 +95,7 @@ def list_my_objections(query: dict[str, Any]) -> Any:
 @v1.get("/objections/<code>")
 @allow("objection.read")
 @v1.response(200, ObjectionDetail)
-def get_objection(code: str) -> Any:
+def get_objection(code: str) -> dict[str, Any]:
     """Get an objection and its answers."""
     objection, notice, about, _place = objection_queries.find(code)
     row = _present_objection(objection, notice, about)

@@ -50,7 +50,7 @@ class PhotoQuery(Schema):
 @require_token("propose", "comment", "report", "manage")
 @v1.arguments(NewPhoto, location="files")
 @v1.response(201, UploadedPhoto)
-def upload_photo(body: dict[str, Any]) -> Any:
+def upload_photo(body: dict[str, Any]) -> dict[str, Any]:
     """Upload a photo for a proposal, comment or report."""
     try:
         return {"id": sign_upload(prepare_photo(body["file"].stream))}

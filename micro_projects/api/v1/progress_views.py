@@ -91,7 +91,7 @@ class Payment(Schema):
 @v1.get("/projects/<code>/progress")
 @allow("project.read")
 @v1.response(200, Progress)
-def get_project_progress(code: str) -> Any:
+def get_project_progress(code: str) -> dict[str, Any]:
     """Get a project's milestones, photos, news and next steps. A project in the state imported has none (404)."""
     shown = project_page(code, now())
     page = shown["project_page"]
@@ -114,7 +114,7 @@ def get_project_progress(code: str) -> Any:
 @allow("project.read")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Payment))
-def list_payments(query: dict[str, Any], code: str) -> Any:
+def list_payments(query: dict[str, Any], code: str) -> dict[str, Any]:
     """List a project's payments, oldest first. A project in the state imported has none (404)."""
     project = project_queries.project(code)
     statuses = sending_queries.load_statuses(project.id)

@@ -106,7 +106,7 @@ class Evaluation(Body):
 @allow("project.read")
 @v1.arguments(ProjectQuery, location="query")
 @v1.response(200, define_page(Project))
-def list_projects(query: dict[str, Any]) -> Any:
+def list_projects(query: dict[str, Any]) -> dict[str, Any]:
     """List projects by descending code."""
     return build_page(queries.list_projects(query), query, itemgetter("code"))
 
@@ -114,7 +114,7 @@ def list_projects(query: dict[str, Any]) -> Any:
 @v1.get("/projects/<code>")
 @allow("project.read")
 @v1.response(200, ProjectDetail)
-def get_project(code: str) -> Any:
+def get_project(code: str) -> dict[str, Any]:
     """Get a project and its progress."""
     row = queries.require_one(queries.list_projects({"code": code}))
     if row["state"] == "imported":

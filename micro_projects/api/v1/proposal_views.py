@@ -191,7 +191,7 @@ class Support(Body):
 @allow("proposal.read")
 @v1.arguments(ProposalQuery, location="query")
 @v1.response(200, ProposalPage)
-def list_proposals(query: dict[str, Any]) -> Any:
+def list_proposals(query: dict[str, Any]) -> dict[str, Any]:
     """List proposals, newest first."""
     return build_page(queries.list_proposals(query), query)
 
@@ -201,7 +201,7 @@ def list_proposals(query: dict[str, Any]) -> Any:
 @require_token("records")
 @v1.arguments(ProposalQuery, location="query")
 @v1.response(200, ProposalPage)
-def list_my_proposals(query: dict[str, Any]) -> Any:
+def list_my_proposals(query: dict[str, Any]) -> dict[str, Any]:
     """List the resident's submitted proposals, newest first."""
     return build_page(queries.list_proposals(query, queries.is_own_proposal(get_actor().id)), query)
 
@@ -209,7 +209,7 @@ def list_my_proposals(query: dict[str, Any]) -> Any:
 @v1.get("/proposals/<code>")
 @allow("proposal.read")
 @v1.response(200, ProposalDetail)
-def get_proposal(code: str) -> Any:
+def get_proposal(code: str) -> dict[str, Any]:
     """Get a proposal.
 
     A proposal that leaves the project pool gets a new code, to which the old one redirects.
@@ -261,7 +261,7 @@ def _load_location(proposal_id: int) -> dict[str, Any]:
 @v1.get("/proposals/<code>/history")
 @allow("proposal.read")
 @v1.response(200, ProposalHistory)
-def get_proposal_history(code: str) -> Any:
+def get_proposal_history(code: str) -> dict[str, Any]:
     """Get where a proposal stands, and each step that led there."""
     page = page_queries.load_proposal_page(code)
     require(page.proposal.is_public, rules.NO_PROPOSAL)
@@ -282,7 +282,7 @@ def get_proposal_history(code: str) -> Any:
 @require_token("propose")
 @v1.arguments(NewProposal)
 @v1.response(201, Created)
-def submit_proposal(body: dict[str, Any]) -> Any:
+def submit_proposal(body: dict[str, Any]) -> dict[str, Any]:
     """Submit a proposal; between batches it joins the project pool.
 
     If similar proposals exist, the answer is 409 and lists them. Show them, then send their codes in seen.

@@ -59,7 +59,7 @@ class ProjectReport(_Report):
 @require_token("report")
 @v1.arguments(CommunityReport)
 @v1.response(201, Created)
-def report_in_community(body: dict[str, Any], place: str) -> Any:
+def report_in_community(body: dict[str, Any], place: str) -> dict[str, Any]:
     """Report a problem in the neighbourhood."""
     community = place_queries.community(place)
     form = ProblemReportForm(
@@ -90,7 +90,7 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
 @require_token("report")
 @v1.arguments(ProjectReport)
 @v1.response(201, Created)
-def report_on_project(body: dict[str, Any], code: str) -> Any:
+def report_on_project(body: dict[str, Any], code: str) -> dict[str, Any]:
     """Report a problem with a project."""
     project = project_queries.project(code)
     form = Report(signed_in=True, worker=False, **as_submission(body))

@@ -95,7 +95,7 @@ class Result(Schema):
 @allow("round.read")
 @v1.arguments(RoundQuery, location="query")
 @v1.response(200, define_page(Round))
-def list_rounds(query: dict[str, Any]) -> Any:
+def list_rounds(query: dict[str, Any]) -> dict[str, Any]:
     """List voting rounds, newest first."""
     return build_page(queries.list_rounds(query), query)
 
@@ -103,7 +103,7 @@ def list_rounds(query: dict[str, Any]) -> Any:
 @v1.get("/rounds/<code>")
 @allow("round.read")
 @v1.response(200, RoundDetail)
-def get_round(code: str) -> Any:
+def get_round(code: str) -> dict[str, Any]:
     """Get a round's ballot and turnout."""
     round_ = round_queries.round_or_404(code)
     return queries.require_one(queries.list_rounds({"code": code})) | {
@@ -117,7 +117,7 @@ def get_round(code: str) -> Any:
 @v1.get("/rounds/<code>/result")
 @allow("round.read")
 @v1.response(200, Result)
-def get_result(code: str) -> Any:
+def get_result(code: str) -> dict[str, Any]:
     """Get a round's result, once it is counted."""
     round_ = round_queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)

@@ -79,7 +79,7 @@ class ReportReply(Body):
 @require_token("records")
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Report))
-def list_my_reports(query: dict[str, Any]) -> Any:
+def list_my_reports(query: dict[str, Any]) -> dict[str, Any]:
     """List the problems that the resident reported, newest first."""
     rows = page_queries.of_reporter(get_actor().id, read_cursor(query), query["limit"] + 1)
     return build_page([_present_report(row.matter, row.words, is_own=True) for row in rows], query)
@@ -88,7 +88,7 @@ def list_my_reports(query: dict[str, Any]) -> Any:
 @v1.get("/reports/<code>")
 @allow("matter.read")
 @v1.response(200, ReportDetail)
-def get_report(code: str) -> Any:
+def get_report(code: str) -> dict[str, Any]:
     """Get a reported problem and its answer."""
     report = service_request_queries.by_code(code)
     reader = get_private_reader()

@@ -49,7 +49,7 @@ class SessionDetail(Session):
 @allow("session.read")
 @v1.arguments(CommunityQuery, location="query")
 @v1.response(200, define_page(Session))
-def list_sessions(query: dict[str, Any]) -> Any:
+def list_sessions(query: dict[str, Any]) -> dict[str, Any]:
     """List council sessions, newest first."""
     return build_page(queries.list_sessions(query), query)
 
@@ -57,7 +57,7 @@ def list_sessions(query: dict[str, Any]) -> Any:
 @v1.get("/sessions/<code>")
 @allow("session.read")
 @v1.response(200, SessionDetail)
-def get_session(code: str) -> Any:
+def get_session(code: str) -> dict[str, Any]:
     """Get a session's agenda and published minutes."""
     row = queries.require_one(queries.list_sessions({"code": code}))
     minutes = session_queries.minutes(row["id"]) if row["state"] == "stood" else None

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import Response, make_response, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
@@ -132,7 +130,7 @@ def import_map_post(place: str) -> ResponseReturnValue:
     if asks_system and (geojson or form.validate()) and not question.validate():
         return _render_preview(community, _parse_submitted_map(community, form, geojson), question), 422
 
-    def render_page(refused: Refused | None) -> Any:
+    def render_page(refused: Refused | None) -> ResponseReturnValue:
         """Render the map upload page, with any refusal as the file field's error."""
         form.file.errors = format_refusal_lines(refused) or form.file.errors
         return _render_upload_page(community, form)

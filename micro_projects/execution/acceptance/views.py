@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, url_for
@@ -99,7 +100,7 @@ def request_acceptance(code: str) -> ResponseReturnValue:
         else RequestAcceptance()
     )
 
-    def submit_request(at: Any) -> None:
+    def submit_request(at: datetime) -> None:
         """Request acceptance with the participants' feedback or the before and after photos."""
         if project.paperwork == "service":
             actions.request_acceptance(
@@ -152,7 +153,7 @@ def cosign(code: str) -> ResponseReturnValue:
     has_remaining = len(passed) < sum(item.state == "waiting" for item in items)
     next_url = url_for("projects.fail_item", code=code, number=failed[0]) if failed else ""
 
-    def record_results(at: Any) -> None:
+    def record_results(at: datetime) -> None:
         """Record the selected acceptance checklist items as passed or not applicable.
 
         Raises `Refused` if the user marked as failed an item that another supervisor has passed meanwhile.
@@ -199,7 +200,7 @@ def fail_item(code: str, number: int) -> ResponseReturnValue:
     )
 
 
-def _read_fault(project: Project, form: Any, at: Any) -> Fault:
+def _read_fault(project: Project, form: Any, at: datetime) -> Fault:
     """Store the uploaded photo and return the fault described in the form."""
     photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
     return Fault(form.text.data or "", photo, form.days.data)
@@ -215,7 +216,7 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
     history = acceptance_queries.history(item.id)
     record_version(f"{item.id} {len(history)}")
 
-    def record_reinspection(at: Any) -> None:
+    def record_reinspection(at: datetime) -> None:
         """Pass or fail the checklist item, unless its history changed after the page was loaded."""
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _read_fault(project, form, at)
@@ -249,7 +250,7 @@ def mend_item(code: str, number: int) -> ResponseReturnValue:
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     form = asking_for_photo(RectificationForm(), item)
 
-    def report_rectified(at: Any) -> None:
+    def report_rectified(at: datetime) -> None:
         """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         checklist_actions.report_rectified(get_actor(), project, number, form.text.data or "", photo, at)
@@ -290,7 +291,7 @@ def accept(code: str) -> ResponseReturnValue:
     consent = CoverOverrun()
     overrun = compute_overrun(claim) if claim else None
 
-    def confirm_acceptance(at: Any) -> None:
+    def confirm_acceptance(at: datetime) -> None:
         """Confirm the acceptance, and with it the receipts that the page showed."""
         if is_service:
             hand_over = HandOver("", "", today, today, form.reason.data or "")

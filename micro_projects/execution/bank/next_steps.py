@@ -5,13 +5,19 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import Any
 
 from flask_babel import gettext as _
 
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.execution.bank import step_queries
 from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.bank.step_rows import (
+    PayeeRow,
+    PayingAccountRow,
+    PaymentRow,
+    RefundRow,
+    UnsentRow,
+)
 from micro_projects.execution.funds.step_people import Assigner, is_wanted
 from micro_projects.execution.sending.rules import STATES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
@@ -49,7 +55,9 @@ def list_bank_steps(scope: Scope) -> list[NextStep]:
     refunds = step_queries.list_refunds(scope.place_ids)
     accounts = step_queries.list_paying_accounts()
     bank_refunds = [row for row in refunds if row.uses_bank]
-    assigner = Assigner(scope, [row.contractor_id for row in (*payments, *payees)])
+    assigner = Assigner(
+        scope, [row.contractor_id for row in payments] + [row.contractor_id for row in payees]
+    )
     return [
         *filter(None, (_build_payment_step(assigner, row) for row in payments)),
         *_list_payee_steps(assigner, payees, unpayable),
@@ -60,11 +68,11 @@ def list_bank_steps(scope: Scope) -> list[NextStep]:
     ]
 
 
-def _link_payment(endpoint: str, row: Any) -> Link:
+def _link_payment(endpoint: str, row: UnsentRow) -> Link:
     return Link(endpoint, {"code": row.code, "number": row.number})
 
 
-def _build_payment_step(assigner: Assigner, row: Any) -> NextStep | None:
+def _build_payment_step(assigner: Assigner, row: PaymentRow) -> NextStep | None:
     """Return a payment's own step; None if it goes to the bank with others, or is an old one that needs nothing."""
     code = payment_code(row.code, row.number)
     page = _link_payment("projects.payment", row)
@@ -109,7 +117,7 @@ def _build_payment_step(assigner: Assigner, row: Any) -> NextStep | None:
     return None if row.has_account else replace(wait, blocked=(NO_ACCOUNT,))
 
 
-def _build_account_record(row: Any) -> OpenRecord:
+def _build_account_record(row: PayeeRow | RefundRow) -> OpenRecord:
     page = Link("projects.payments", {"code": row.code})
     return OpenRecord(
         kind="payee_account",
@@ -125,7 +133,7 @@ def _build_account_record(row: Any) -> OpenRecord:
 
 
 def _list_payee_steps(
-    assigner: Assigner, payees: Sequence[Any], unpayable: Sequence[Any]
+    assigner: Assigner, payees: Sequence[PayeeRow], unpayable: Sequence[PaymentRow]
 ) -> Iterator[NextStep]:
     """Yield one step for each contractor and community: to enter its account, or to check it."""
     scope = assigner.scope
@@ -154,7 +162,7 @@ def _list_payee_steps(
             yield step
 
 
-def _assign_account_entry(assigner: Assigner, step: NextStep, row: Any) -> NextStep:
+def _assign_account_entry(assigner: Assigner, step: NextStep, row: PayeeRow) -> NextStep:
     """Give the step to the payee or, for one that works on paper, to the staff who enter its documents."""
     if row.is_current and (row.on_paper or row.kind == "staff"):
         page = Link("projects.enter_payee_account", {"code": row.code})
@@ -164,7 +172,7 @@ def _assign_account_entry(assigner: Assigner, step: NextStep, row: Any) -> NextS
     return replace(step, people=frozenset() if row.on_paper else step.people & {row.person_id})
 
 
-def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[Any]) -> Iterator[NextStep]:
+def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[RefundRow]) -> Iterator[NextStep]:
     """Yield a step for each contributor's oldest refund."""
     for row in {(row.code, row.number): row for row in reversed(refunds)}.values():
         page = Link("funds.sources", {"code": row.code})
@@ -185,7 +193,7 @@ def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[Any]) -> It
         yield assigner.assign(step, "project.record_sending")
 
 
-def _list_refund_account_steps(assigner: Assigner, refunds: Sequence[Any]) -> Iterator[NextStep]:
+def _list_refund_account_steps(assigner: Assigner, refunds: Sequence[RefundRow]) -> Iterator[NextStep]:
     for row in {(row.code, row.number): row for row in refunds}.values():
         record = _build_account_record(row)
         facts = {"firm": row.name}
@@ -204,7 +212,7 @@ def _link_area(endpoint: str, path: str, **args: object) -> Link:
     return Link(endpoint, {"place": path.split("/")[-2], **args})
 
 
-def _build_area_record(scope: Scope, place_id: int, rows: Sequence[Any] = ()) -> OpenRecord:
+def _build_area_record(scope: Scope, place_id: int, rows: Sequence[UnsentRow] = ()) -> OpenRecord:
     page = _link_area("bank.overview", scope.paths[place_id])
     concerns = tuple(sorted({row.code for row in rows}))
     return OpenRecord(
@@ -220,14 +228,14 @@ def _build_area_record(scope: Scope, place_id: int, rows: Sequence[Any] = ()) ->
 
 
 def _list_ordering_steps(
-    assigner: Assigner, rows: Sequence[Any], accounts: Sequence[Any]
+    assigner: Assigner, rows: Sequence[UnsentRow], accounts: Sequence[PayingAccountRow]
 ) -> Iterator[NextStep]:
     """Yield one step per community: to order its payable money, or first to register the account that pays it."""
     scope = assigner.scope
     by_place = defaultdict(list)
     for row in rows:
         by_place[row.place_id].append(row)
-    paying_paths = [place.path for _id, closed_at, place in accounts if closed_at is None]
+    paying_paths = [account.Place.path for account in accounts if account.closed_at is None]
     for place_id, waiting in by_place.items():
         if path := next(filter(scope.paths[place_id].startswith, paying_paths), ""):
             name = "bank.order"
@@ -260,7 +268,7 @@ def _suggest_paying_area(scope: Scope, place_id: int, paying_paths: Sequence[str
 
 
 def _list_paying_account_steps(
-    assigner: Assigner, accounts: Sequence[Any], sendable: Sequence[Any]
+    assigner: Assigner, accounts: Sequence[PayingAccountRow], sendable: Sequence[PaymentRow]
 ) -> Iterator[NextStep]:
     """Yield the steps of the open orders and bank lines of the scope's own accounts."""
     scope = assigner.scope

@@ -23,6 +23,12 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import refunds_to_order
 from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.execution.bank.statements.queries import unmatched
+from micro_projects.execution.bank.step_rows import (
+    PayeeRow,
+    PayingAccountRow,
+    PaymentRow,
+    RefundRow,
+)
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts import queries as debt_queries
@@ -39,22 +45,22 @@ from micro_projects.kernel.money import ZERO
 _PROJECT = (SubjectRow.code, SubjectRow.place_id, SubjectRow.cycle_id, Project.title)
 
 
-def list_unsent_payments(place_ids: Sequence[int]) -> Sequence[Any]:
+def list_unsent_payments(place_ids: Sequence[int]) -> Sequence[PaymentRow]:
     """Return the released payments that are neither sent nor being reversed."""
     return db.session.execute(*_select_unsent_payments(place_ids)).all()
 
 
-def list_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Sequence[Any]:
+def list_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Sequence[PayeeRow]:
     """Return the contractors whose account awaits its check, or is missing in a running or given project."""
     return db.session.execute(*_select_payees(place_ids, project_ids)).all()
 
 
-def list_refunds(place_ids: Sequence[int]) -> Sequence[Any]:
+def list_refunds(place_ids: Sequence[int]) -> Sequence[RefundRow]:
     """Return the refunds to contributors that are in no order."""
     return db.session.execute(*_select_refunds(place_ids)).all()
 
 
-def list_paying_accounts() -> Sequence[Any]:
+def list_paying_accounts() -> Sequence[PayingAccountRow]:
     """Return all paying accounts, closed ones too, with their areas."""
     return db.session.execute(*_select_paying_accounts()).all()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, request, url_for
@@ -151,7 +152,7 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
     record_version(milestone_queries.count_submissions(milestone_row.id))
     history = milestone_queries.history(milestone_row.id)
 
-    def record_check(at: Any) -> None:
+    def record_check(at: datetime) -> None:
         """Record the milestone's inspection or verification, unless evidence was submitted after the page was
         loaded.
         """
@@ -192,7 +193,7 @@ def vary(code: str) -> ResponseReturnValue:
         SelectChoice(item.id, f"{item.number}. {item.title}") for item in milestones.values()
     ]
 
-    def propose_variation(at: Any) -> None:
+    def propose_variation(at: datetime) -> None:
         """Propose the variation described in the form."""
         sign = {"more": 1, "less": -1, "same": 0}[form.direction.data]
         amount = (form.amount.data or ZERO) * sign

@@ -9,6 +9,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
+from micro_projects.execution.next_steps.rows import ContractRow
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.rules import compute_penalty_holdback
@@ -30,28 +31,25 @@ def compute_claimable(project: OpenProject, scope: Scope) -> Money:
     contract = project.contract
     if contract is None or project.row.purchase or project.row.state not in rules.RUNNING:
         return ZERO
-    work: Money = max(contract.verified + contract.verified_varied - contract.work_requested, ZERO)
+    work = max(contract.verified + contract.verified_varied - contract.work_requested, ZERO)
     if any(task.what == "terminate_officer" for task in project.tasks):
-        advance: Money = (
-            rules.earned_advance(contract.advance, contract.progress) - contract.advance_requested
-        )
+        advance = rules.earned_advance(contract.advance, contract.progress) - contract.advance_requested
         return work + max(advance, ZERO)
-    earned: Money = work + contract.advance - contract.advance_requested
+    earned = work + contract.advance - contract.advance_requested
     if not earned:
         return ZERO
-    left: Money = (
+    left = (
         contract.advance
         + contract.planned
         + contract.varied
         - contract.advance_requested
         - contract.work_requested
     )
-    return max(min(earned, left - _compute_holdback(project, scope)), ZERO)
+    return max(min(earned, left - _compute_holdback(project, contract, scope)), ZERO)
 
 
-def _compute_holdback(project: OpenProject, scope: Scope) -> Money:
+def _compute_holdback(project: OpenProject, contract: ContractRow, scope: Scope) -> Money:
     """Return what stays unpaid to cover a late penalty. Only work accepted late needs further queries."""
-    contract = project.contract
     now = scope.now
     if project.row.state in rules.REPORTED:
         return compute_penalty_holdback(contract.amount, contract.penalty, contract.penalty_most)
@@ -88,7 +86,7 @@ def list_claim_steps(finder: PeopleFinder, project: OpenProject, claimable: Mone
     row = project.row
     page = project.build_link("projects.request_payment")
     repeated = {task.contract_id for task in project.tasks if task.what == "request_again"}
-    if claimable and project.contract.id not in repeated:
+    if claimable and project.contract and project.contract.id not in repeated:
         step = NextStep("payment.request", project.record, CLAIM, page, {"amount": claimable})
         yield finder.assign_provider(step, project, project.contract)
     if any(

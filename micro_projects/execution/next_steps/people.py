@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 from functools import cached_property
-from typing import Any
 
 from sqlalchemy import (
     select,
@@ -24,6 +23,7 @@ from micro_projects.execution.next_steps.queries import (
     load_buyers,
     load_open_projects,
 )
+from micro_projects.execution.next_steps.rows import ContractRow, TaskRow
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import conflict_queries
@@ -72,7 +72,7 @@ class PeopleFinder:
             return self._holders[key] | self.scope.filter_available(project.get_related("supervisor"))
         return self._holders[key]
 
-    def find_barred(self, project: OpenProject, task: Any) -> set[int | None]:
+    def find_barred(self, project: OpenProject, task: TaskRow) -> set[int | None]:
         """Return who may not do a task because of an interest or an earlier step."""
         what = "release_payment" if is_reimbursing(project, task) else task.what
         barred = list_checked_people(what, task)
@@ -88,7 +88,7 @@ class PeopleFinder:
             barred |= self._find_tied_to_payee(project, task)
         return barred
 
-    def _find_tied_to_payee(self, project: OpenProject, task: Any) -> set[int]:
+    def _find_tied_to_payee(self, project: OpenProject, task: TaskRow) -> set[int]:
         """Return who has ties to a payee other than the current contractor."""
         if task.mending_id is None:
             is_current = project.contract and project.contract.id == task.contract_id
@@ -96,7 +96,7 @@ class PeopleFinder:
         if self._declarers & self.find_holders(project, get_roles(STEPS[task.what].permission)):
             request = db.session.get_one(PaymentRequest, task.ref_id)
             return conflict_queries.barred_from(queries.by_id(project.row.id), request, self.scope.now)
-        return self._tied_to_firms[task.repairer_id]
+        return self._tied_to_firms[task.repairer_id] if task.repairer_id else set()
 
     @cached_property
     def _declarers(self) -> set[int]:
@@ -142,7 +142,7 @@ class PeopleFinder:
             step, people=frozenset(waiting), not_before=min(waiting.values(), default=step.not_before)
         )
 
-    def assign_provider(self, step: NextStep, project: OpenProject, contract: Any) -> NextStep:
+    def assign_provider(self, step: NextStep, project: OpenProject, contract: ContractRow) -> NextStep:
         """Give a step to the contractor, to the workers who enter its papers, or to whoever made the purchase."""
         if project.row.purchase:
             # For a buyer who is away, a colleague enters the signed papers; the payee stays the same.
@@ -162,9 +162,9 @@ class PeopleFinder:
             remedy=Remedy(REACH_PROVIDER, page, OFFICER, self.find_holders(project, OFFICER)),
         )
 
-    def has_wrong_buyer(self, project: OpenProject, task: Any) -> bool:
+    def has_wrong_buyer(self, project: OpenProject, task: TaskRow) -> bool:
         """Return whether an invoice of the task's payment is made out to somebody else than the paying body."""
-        names = self._buyers[task.payment_id]
+        names = self._buyers[task.payment_id] if task.payment_id else []
         path = self.scope.paths[project.record.place_id]
         return not all(check_buyer(name, self._paying_bodies[path]).met for name in names)
 
@@ -180,6 +180,6 @@ class PeopleFinder:
         return load_paying_bodies(self.scope.paths.values())
 
 
-def is_reimbursing(project: OpenProject, task: Any) -> bool:
+def is_reimbursing(project: OpenProject, task: TaskRow) -> bool:
     """Return whether the task settles a small purchase and thereby releases its claim."""
     return bool(task.what == "settle" and project.row.purchase and task.payment_state == "verified")

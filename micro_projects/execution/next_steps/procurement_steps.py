@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
 
 from micro_projects.execution.next_steps.people import OFFICER, WORKER, PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject
+from micro_projects.execution.next_steps.rows import TaskRow
 from micro_projects.execution.procurement.award_options import AwardChoice
 from micro_projects.execution.project import interest_queries
 from micro_projects.kernel.next_steps import NextStep
@@ -19,9 +19,9 @@ REINVITE = N_("没有可以中选的报价：再邀请一次")
 RESCOPE = N_("没有可以中选的报价：调整内容或金额")
 
 
-def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: Any) -> Iterator[NextStep]:
+def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: TaskRow) -> Iterator[NextStep]:
     """Yield the optional steps to quote, online and on paper, until the quotations are due."""
-    if task.opens_at <= finder.scope.now or project.row.not_ratified:
+    if task.opens_at is None or task.opens_at <= finder.scope.now or project.row.not_ratified:
         return
     roles = frozenset({"contractor"})
     invited = finder.bidders.keys() - project.get_related("bidder", *interest_queries.PROPOSERS)

@@ -37,6 +37,7 @@ from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.next_steps.rows import ContractRow, ProjectRow, RecordRow, TaskRow
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.procurement.models import Procurement, Quotation
@@ -60,14 +61,14 @@ from micro_projects.web.formatting import ZONE
 class OpenProject:
     """A project that is not settled, or still has a task or retention. The rows are those selected below."""
 
-    row: Any
+    row: ProjectRow
     record: OpenRecord
-    tasks: list[Any] = field(default_factory=list)
-    contracts: list[Any] = field(default_factory=list)
+    tasks: list[TaskRow] = field(default_factory=list)
+    contracts: list[ContractRow] = field(default_factory=list)
     relations: dict[str, set[int]] = field(default_factory=dict)
 
     @property
-    def contract(self) -> Any:
+    def contract(self) -> ContractRow | None:
         """The contract in force, or None."""
         return next((contract for contract in self.contracts if contract.ended_at is None), None)
 
@@ -100,7 +101,7 @@ def is_in_scope(place_ids: Sequence[int], code: str, by_code: bool) -> ColumnEle
     )
 
 
-def build_record(row: Any) -> OpenRecord:
+def build_record(row: RecordRow) -> OpenRecord:
     """Return a project as the record of a next step."""
     page = Link("projects.project", {"code": row.code})
     return OpenRecord(

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
 
 from micro_projects.community.next_steps.assignment import load_calendar
 from micro_projects.community.next_steps.scope import Scope, get_roles
@@ -22,6 +21,7 @@ from micro_projects.execution.next_steps.people import (
     is_reimbursing,
 )
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
+from micro_projects.execution.next_steps.rows import TaskRow
 from micro_projects.execution.procurement.award_options import load_award_choices
 from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.actions import get_ruleset
@@ -141,7 +141,7 @@ def list_awaited_motions(scope: Scope) -> list[AwaitedMotion]:
     ]
 
 
-def _build_task_step(project: OpenProject, task: Any, claimable: Money, scope: Scope) -> NextStep:
+def _build_task_step(project: OpenProject, task: TaskRow, claimable: Money, scope: Scope) -> NextStep:
     """Return a task's step, without its people."""
     row = project.row
     what = task.what
@@ -168,7 +168,7 @@ def _build_task_step(project: OpenProject, task: Any, claimable: Money, scope: S
     )
 
 
-def _list_obstacles(project: OpenProject, task: Any, now: datetime) -> Iterator[str]:
+def _list_obstacles(project: OpenProject, task: TaskRow, now: datetime) -> Iterator[str]:
     row = project.row
     what = task.what
     yield from (OBSTACLES[name] for name in STEPS[what].waits_for if getattr(row, name))
@@ -193,7 +193,9 @@ def _list_obstacles(project: OpenProject, task: Any, now: datetime) -> Iterator[
         yield DISPUTED
 
 
-def _find_earliest_time(project: OpenProject, task: Any, claimable: Money, scope: Scope) -> datetime | None:
+def _find_earliest_time(
+    project: OpenProject, task: TaskRow, claimable: Money, scope: Scope
+) -> datetime | None:
     """Return the time before which a task's action is refused, if there is one."""
     row = project.row
     times = [task.opens_at, task.hear_until]
@@ -206,16 +208,18 @@ def _find_earliest_time(project: OpenProject, task: Any, claimable: Money, scope
             else row.draft_state in settlement_rules.SILENT
         )
         times += [row.draft_due_at] if claimable or awaits_reply else []
-    elif task.what == "terminate_officer" and claimable:
+    elif task.what == "terminate_officer" and claimable and task.carried_at:
         batch = scope.load_once(load_batches).get(row.cycle_id)
         ruleset = batch.ruleset if batch else get_ruleset(queries.by_id(row.id))
         times.append(add_working_days(task.carried_at, ruleset.vary_days, scope.load_once(load_calendar)))
-    elif task.what == "deliver" and row.by_kind and row.kind == "service":
+    elif task.what == "deliver" and row.by_kind and row.kind == "service" and project.contract:
         times.append(midnight(project.contract.starts_on, ZONE))
     return max(filter(None, times), default=None)
 
 
-def _assign_step(finder: PeopleFinder, project: OpenProject, task: Any, step: NextStep) -> Iterator[NextStep]:
+def _assign_step(
+    finder: PeopleFinder, project: OpenProject, task: TaskRow, step: NextStep
+) -> Iterator[NextStep]:
     """Yield a task's step for those responsible and, on the project's page, as an option for others who may act."""
     if task.holder == "contractor":
         yield from _assign_to_provider(finder, project, task, step)
@@ -247,9 +251,10 @@ def _assign_step(finder: PeopleFinder, project: OpenProject, task: Any, step: Ne
 
 
 def _assign_to_provider(
-    finder: PeopleFinder, project: OpenProject, task: Any, step: NextStep
+    finder: PeopleFinder, project: OpenProject, task: TaskRow, step: NextStep
 ) -> Iterator[NextStep]:
-    if task.what == "reply_account" and project.row.draft_due_at <= finder.scope.now:
+    reply_due_at = project.row.draft_due_at
+    if task.what == "reply_account" and reply_due_at and reply_due_at <= finder.scope.now:
         return  # the draft stands
     if task.repairer_id:
         roles = frozenset({"contractor"})
@@ -277,7 +282,7 @@ def _assign_to_provider(
         )
 
 
-def _add_way_out(finder: PeopleFinder, project: OpenProject, task: Any, step: NextStep) -> NextStep:
+def _add_way_out(finder: PeopleFinder, project: OpenProject, task: TaskRow, step: NextStep) -> NextStep:
     """Say how a step that nobody can take goes on, where a substitute is not the answer."""
     if task.holder == "supervisor" and not step.blocked:
         return replace(step, blocked=(SUPERVISOR_AWAY,), not_before=task.due_at)

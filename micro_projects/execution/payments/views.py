@@ -260,7 +260,7 @@ def request_payment(code: str) -> ResponseReturnValue:
             "请质保金不用另开发票，这一项不填：它扣自发票%(numbers)s。", numbers=numbers
         )
 
-    def submit_request(at: Any) -> None:
+    def submit_request(at: datetime) -> None:
         """Store the invoice file and submit the payment request."""
         selected_contract = _find_contract_for_option(contracts, form.what.data)
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")

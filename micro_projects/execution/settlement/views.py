@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
@@ -140,7 +139,7 @@ def answer_account(code: str) -> ResponseReturnValue:
     for topic in rules.POINTS.keys() - {point.about for point in points}:
         del form[topic]
 
-    def save_answers(at: Any) -> None:
+    def save_answers(at: datetime) -> None:
         """Record the submitted answer to each point that the contractor disputes in the draft final account."""
         answers = {point.about: form[point.about].data or "" for point in points}
         reply_actions.answer(get_actor(), project, answers, form.penalty.data, at)
@@ -188,7 +187,7 @@ def decide(code: str) -> ResponseReturnValue:
     draft, points = settlement_queries.drafted(project.id)
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
-    def save_decision(at: Any) -> None:
+    def save_decision(at: datetime) -> None:
         """Record the submitted decision on the disputed final account."""
         met_on = form.met_on.data if form.how.data == "meeting" else None
         reply_actions.decide(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -311,7 +310,7 @@ def order_mending(code: str) -> ResponseReturnValue:
     ]
     form.firm.choices = [SelectChoice(contractor.id, contractor.name) for contractor in contractors]
 
-    def order_repair(at: Any) -> None:
+    def order_repair(at: datetime) -> None:
         """Order the repair of the defect from the selected contractor."""
         contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
         amount = form.amount.data or ZERO

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any
 
-from flask import make_response, render_template, request, url_for
+from flask import Response, make_response, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.roll.assisted_resident import require_assisted_resident
@@ -134,7 +134,7 @@ def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
     )
 
 
-def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> ResponseReturnValue:
+def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> Response:
     """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
     map_ = map_queries.in_force(community.id)
     spot = form.spot().at

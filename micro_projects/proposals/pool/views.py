@@ -48,7 +48,7 @@ def propose(place: str) -> ResponseReturnValue:
 
 
 @bp.before_app_request
-def redirect_pool_code() -> ResponseReturnValue:
+def redirect_pool_code() -> ResponseReturnValue | None:
     """Keep shared links and open forms working after a batch has renumbered a pooled proposal."""
     arguments = request.view_args or {}
     code = str(arguments.get("code", ""))

@@ -165,7 +165,7 @@ def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
     )
 
 
-def _store_decision_document(form: DecisionForm, proposal: Any, at: Any) -> int | None:
+def _store_decision_document(form: DecisionForm, proposal: Any, at: datetime) -> int | None:
     """Store the uploaded decision document privately and return its file id, or None without one."""
     prepared = form.document.prepared
     if prepared is None:

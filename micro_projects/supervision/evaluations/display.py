@@ -33,7 +33,7 @@ class RoundDisplay(NamedTuple):
 
 def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
     """Prepare an evaluation round for display, with its title, status and summary sentence."""
-    evaluation = one.evaluation  # type: ignore[union-attr]
+    evaluation = one.evaluation
     number = (one.draw or one.evaluation).number  # type: ignore[union-attr]
     title = _("启用后第二次问") if number == 2 else _("启用后第一次问")
     if evaluation is None:

@@ -102,7 +102,7 @@ def _render_upload_form(
     refused: Refused | None,
     questions: import_feedback.ColumnQuestions | None = None,
     file: str = "",
-) -> ResponseReturnValue:
+) -> str:
     """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""
     return page(
         "paper_upload.html",

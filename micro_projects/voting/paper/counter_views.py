@@ -82,7 +82,7 @@ def _render_counter(
     voter_code: str,
     form: HandInForm | None,
     refused: Refused | None,
-) -> ResponseReturnValue:
+) -> str:
     """Render the counter page for finding a voter and registering their stub, with a token against double
     submission.
     """

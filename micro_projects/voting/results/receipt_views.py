@@ -6,6 +6,7 @@ searches the published records itself (static/js/find_ballot.js).
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import Response, render_template, url_for
@@ -136,7 +137,7 @@ def _describe_participation(participation: receipt_queries.Participation) -> str
     return str(_("有，%(channel)s", channel=channel))
 
 
-def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
+def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
     """Render the round page's links for checking one's own ballot, or return None if none applies."""
     if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
@@ -63,7 +62,7 @@ def revoke_invitations(place: str) -> ResponseReturnValue:
     )
 
 
-def _render_invitations(place: Place, form: InviteForm, refused: Refused | None) -> Any:
+def _render_invitations(place: Place, form: InviteForm, refused: Refused | None) -> ResponseReturnValue:
     """Render the invitations page, with the codes that this session has just issued."""
     from micro_projects.web.pdf.render import draw_secret_qr_code
 

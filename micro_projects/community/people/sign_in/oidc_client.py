@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from flask import current_app
+from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import cell_types
@@ -25,10 +26,11 @@ _AUTH_METHODS = ("client_secret_basic", "client_secret_post")
 T = TypeVar("T")
 
 
-def redirect_to_provider(address: str) -> Any:
+def redirect_to_provider(address: str) -> ResponseReturnValue:
     """Return a redirect to the identity provider, which sends the user back to the URL `address`."""
     client = _get_client()
-    return _call_provider(lambda: client.authorize_redirect(address))
+    response: ResponseReturnValue = _call_provider(lambda: client.authorize_redirect(address))
+    return response
 
 
 def national_id() -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
 from urllib.parse import urlsplit
 
 from flask import current_app, redirect, render_template, request, session, url_for
@@ -77,7 +76,7 @@ def list_password_errors(account: Account, password: str) -> list[str]:
         return format_refusal_lines(refused)
 
 
-def continue_sign_in(account: Account, next_page: str) -> Any:
+def continue_sign_in(account: Account, next_page: str) -> ResponseReturnValue:
     """After the first factor, ask for the second if the account has one, else sign in."""
     return (ask_code if queries.has_two_step(account.person_id) else complete_sign_in)(account, next_page)
 

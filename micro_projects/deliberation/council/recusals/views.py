@@ -118,7 +118,7 @@ def challenge(code: str) -> ResponseReturnValue:
         ),
     ]
 
-    def submit_challenge(at: datetime) -> Any:
+    def submit_challenge(at: datetime) -> None:
         """Submit the recusal challenge against the selected member."""
         member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))

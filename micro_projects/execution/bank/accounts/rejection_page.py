@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask import request
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import pgettext
 
@@ -20,7 +21,7 @@ from micro_projects.web.context import get_actor
 
 def refuse(
     whose: queries.ContractorInArea | SubjectRow, waiting: PayeeAccount | None, back: str, **context: Any
-) -> Any:
+) -> ResponseReturnValue:
     """Show or process the form on which finance rejects the payee bank account `waiting`, then redirect to `back`.
 
     Raises `Refused` if none is pending or another account was entered after the form was shown.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from datetime import datetime
 
 from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
@@ -34,7 +34,7 @@ def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
     form = RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
-    def record_top_up(now: Any) -> int:
+    def record_top_up(now: datetime) -> int:
         """Record the submitted top-up and return its number."""
         amount = form.amount.data or ZERO
         document = form.document.data or ""

@@ -10,9 +10,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any
 
 from flask import jsonify, request
+from flask.typing import ResponseReturnValue
 
 from micro_projects.community.audit_trail.models import IsSubject
 from micro_projects.community.files.forms import discard_uploads
@@ -28,7 +28,9 @@ Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
 """The ids of a visit, a milestone check and a service request's history entry. Exactly one is set."""
 
 
-def handle_submission(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -> Any:
+def handle_submission(
+    project: IsSubject, form: Form, write: Callable[[datetime], Ids]
+) -> ResponseReturnValue:
     """Process an offline submission idempotently and return the JSON response.
 
     `write` stores it and returns the new ids.
