@@ -88,6 +88,7 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
         ("second_release", {True}),
         ("third_release", {True}),
         ("fourth_release", {True, False}),
+        ("fifth_release", {True, False}),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
@@ -145,6 +146,11 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     assert (status, report["findings"]) == (0, [])
     assert "index.html" not in {line["where"] for line in report["cannot"]}
     assert report["checked"]["council"] > 0
+
+
+def test_a_released_bundle_with_corrections_and_redactions_still_verifies() -> None:
+    status, report = run_verifier(Path(__file__).with_name("fifth_release_bundle.zip"))
+    assert (status, report["findings"]) == (0, [])
 
 
 def json_key_paths(value: Any, above: str = "") -> Iterator[str]:
