@@ -24,6 +24,7 @@ from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.cycles import schedule
+from micro_projects.cycles.presets import fit_to_budget
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
@@ -176,6 +177,16 @@ class PlanCycle(Form):
     def pack(self) -> Ruleset:
         """Build the cycle rules (`Ruleset`) from the submitted planning form."""
         return Ruleset(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
+
+    def follow_budget(self) -> None:
+        """After the budget was changed, lower the limits that exceed it and were left as suggested."""
+        if self["pool"].data == self["pool"].object_data:
+            return
+        for name, fitted in ruleset_to_form_data(fit_to_budget(self.pack())):
+            field = self[name]
+            if isinstance(fitted, Money) and field.data == field.object_data != fitted and fitted.fen > 0:
+                field.data = fitted
+                field.raw_data = [fitted.plain()]
 
     def _rule(self, entry: RuleSpec) -> Any:
         """Return the value submitted for one cycle rule; a dict if the rule has several values, such as a cost cap

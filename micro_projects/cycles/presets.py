@@ -53,6 +53,10 @@ def build_ruleset(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> 
     ruleset = PRESETS[preset].pack
     if budget is None:
         return ruleset
-    ruleset = replace(ruleset, pool=budget.fen)
+    return fit_to_budget(replace(ruleset, pool=budget.fen))
+
+
+def fit_to_budget(ruleset: Ruleset) -> Ruleset:
+    """Return the rules with the caps and thresholds lowered that exceed their budget."""
     caps = {kind: min(cap, ruleset.round_budget().fen) for kind, cap in ruleset.caps.items()}
     return replace(ruleset, caps=caps, quotations_from=min(ruleset.quotations_from, max(caps.values())))

@@ -15,6 +15,7 @@ from sqlalchemy import (
     and_,
     case,
     exists,
+    false,
     or_,
     select,
 )
@@ -235,17 +236,19 @@ def _select_for_subjects(ids: Sequence[int]) -> Executable:
 
 
 def list_communities_without_cycle(place_ids: Sequence[int], year: int = 9999) -> Sequence[Place]:
-    """Return those of the communities that have no planned, approved or open cycle, nor an ended one of `year`."""
-    return db.session.scalars(*_select_communities_without_cycle(place_ids, year)).all()
+    """Return those of the communities with no plan and no batch of `year` or later; without `year`, no open one."""
+    return db.session.scalars(
+        *_select_communities_without_cycle(place_ids, year, any_year=year == 9999)
+    ).all()
 
 
 @built_once
-def _select_communities_without_cycle(place_ids: Sequence[int], year: int) -> Executable:
+def _select_communities_without_cycle(place_ids: Sequence[int], year: int, *, any_year: bool) -> Executable:
     """Build the query for those communities that have no planned, approved or open cycle."""
     has_cycle = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
-        (Cycle.state == "open")
+        ((Cycle.state == "open") if any_year else false())
         | (Cycle.state.in_(("planned", "moved")) & (Cycle.batch == 1))
         | ((Cycle.state != "dropped") & (Cycle.year >= year)),
     )

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import actions, plan_form_help, queries, schedule
+from micro_projects.cycles import actions, hookspecs, plan_form_help, queries, rules, schedule
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import OpenCycle, PlanCycle, build_initial_data, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
@@ -36,6 +36,9 @@ from micro_projects.web.transactions import begin_write
 def plan(place: str) -> ResponseReturnValue:
     """Show the planning form for the next year without a cycle, prefilled with the previous or default rules."""
     community = _get_permitted_community(place)
+    latest = next(iter(queries.of_place(community.id)), None) if community.preset else None
+    if latest and queries.is_setup_plan(community, latest):
+        require(not hookspecs.check_on_agenda(latest.id), rules.ON_AGENDA)
     return _render_plan_page(_build_plan_form(community), community)
 
 
@@ -125,7 +128,10 @@ def plan_post(place: str) -> ResponseReturnValue:
     """Validate the plan and show a preview; once confirmed, create the cycle and redirect to it."""
     community = _get_permitted_community(place)
     form = _build_plan_form(community)
-    if not form.validate() or form.take(validation.faults(form.pack())):
+    if not form.validate():
+        return _render_plan_page(form, community), 422
+    form.follow_budget()
+    if form.take(validation.faults(form.pack())):
         return _render_plan_page(form, community), 422
     if form.back.data:
         return _render_plan_page(form, community)

@@ -53,7 +53,9 @@ def test_wizard_leaves_a_plan_that_can_be_edited_until_the_council_is_convened(a
     assert moderator.submit(moderator.submit(form, seconders="3", preview="1"), confirm="1").path.endswith(
         "/2026"
     )
+    moderator.submit(moderator.submit(form, pool="10000", preview="1"), confirm="1")
     plan = moderator.get(form).form(names=frozenset({"pool"})).values
+    assert plan["cap_works"] == ["9000.00"]
     assert plan["seconders"] + plan["proposing_from"] + plan["proposing_to"] == [
         "3",
         "2026-03-13",
@@ -61,6 +63,7 @@ def test_wizard_leaves_a_plan_that_can_be_edited_until_the_council_is_convened(a
     ]
     session = moderator.submit(f"/c/{PLACE}/sessions/new", starts_at="2026-03-06T19:00", venue="活动室")
     assert "启动2026年度" in session.text
+    assert "已经列入会议议程" in moderator.client.get(form).text
     assert "已经列入会议议程" in moderator.client.post(form, data=plan | {"confirm": "1"}).text
 
 
