@@ -28,6 +28,7 @@ MISHAPS = (
     Mishap("objection_upheld", "notice.post", partial(procedure_mishaps.object_to_notice, upheld=True), 14),
     Mishap("withdrawal", "proposal.screen", procedure_mishaps.propose_and_regret),
     Mishap("missed_deadline", _ANY_WORK, procedure_mishaps.miss_deadline, 100),
+    Mishap("budget_cut", "proposal.screen", procedure_mishaps.cut_budget),
     Mishap("year_end", r"(project|proposal)\.", procedure_mishaps.cross_year_end, moves_money=True),
     Mishap("supervisor_resigns", "project.(inspect|cosign)", project_mishaps.resign_as_supervisor, 4),
     Mishap("paper_contractor", "project.procure", project_mishaps.hire_on_paper),

@@ -18,7 +18,7 @@ from micro_projects.demo.simulation.installation import (
 )
 from micro_projects.demo.simulation.pages import Field, Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
-from micro_projects.demo.simulation.routines import take_task
+from micro_projects.demo.simulation.routines import list_when_taken, take_task
 from micro_projects.demo.simulation.world import Mishap, World
 from micro_projects.demo.small_ideas import SMALL_IDEAS
 
@@ -207,6 +207,16 @@ def miss_deadline(world: World, player: Player, task: Task) -> str | None:
     days = world.rng.randrange(2, 12)
     world.delays[task.step, task.code] = max(task.time, world.now) + timedelta(days=days)
     return f"{task.step} of {task.code} is left until {days} days after its deadline"
+
+
+def cut_budget(world: World, player: Player, task: Task) -> str | None:
+    """Have finance record that the year's budget was cut."""
+    if not world.is_present("finance") or "finance" in world.resigned:
+        return None
+    finance = world.get_player("finance")
+    funds = finance.open(f"/c/{world.installation.place}/{world.scenario.start.year}/money")
+    finance.submit(finance.follow(funds, "/cuts/new"), answers={"amount": "30000"})
+    return list_when_taken(world, "funds.confirm_top_up", "budget_cut", "the budget is cut by 30000")
 
 
 def cross_year_end(world: World, player: Player, task: Task) -> str | None:

@@ -77,7 +77,7 @@ def post(
     nonzero_moves = [Move(*move) for move in moves if move[2]]
     if not nonzero_moves:
         return None
-    if act != "open":
+    if act not in ("open", "cut"):  # these fill the pool before they take from it
         for kind in rules.SHARED:
             if needed := Money.sum(move.amount for move in nonzero_moves if move.gives == kind):
                 _draw_shortfall(by, subject.cycle_id, kind, needed, now)
@@ -93,13 +93,13 @@ def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: dat
         return
     for giver in year_queries.list_other_batches(cycle_id):
         if amount := min(shortfall, year_queries.find_spare(giver.id, kind)):
-            _transfer_between_batches(
+            transfer_between_batches(
                 by, giver, taker=db.session.get_one(Cycle, cycle_id), kind=kind, amount=amount, now=now
             )
             shortfall -= amount
 
 
-def _transfer_between_batches(
+def transfer_between_batches(
     by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, now: datetime
 ) -> None:
     """Post a transfer in the ledgers of both batches. The second posting cites the first."""

@@ -24,6 +24,12 @@ KINDS = (
         "funds.confirm_top_up",
     ),
     DisclosureKind(
+        "money.cut",
+        N_("资金调减"),
+        N_("调减年度资金时，公开金额、依据、理由、经办双方和分录。"),
+        "funds.confirm_top_up",
+    ),
+    DisclosureKind(
         "money.transfer_out",
         N_("转给其他批次"),
         N_("一批没有用到的钱转给同一年度的另一批时，公开转给哪一批和分录。"),

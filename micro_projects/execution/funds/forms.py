@@ -19,7 +19,11 @@ from micro_projects.web.forms import (
 class RecordTopUp(Form):
     """The details of a top-up (additional grant), copied from its official document."""
 
-    amount = MoneyField(_l("追加金额"), [require_choice(_l("请填写金额。"))])
+    amount = MoneyField(
+        _l("追加金额"),
+        [require_choice(_l("请填写金额。"))],
+        description=_l("资金减少的，请返回并选择“登记资金调减”。"),
+    )
     document = StringField(
         _l("拨款文件的文号"),
         [required(_l("请照文件填写文号。")), at_most(80), reject_personal_numbers],
@@ -27,6 +31,25 @@ class RecordTopUp(Form):
     )
     reason = TextAreaField(
         _l("追加理由"),
+        [required(_l("请写一两句理由。")), at_most(500), reject_personal_numbers],
+        description=_l("这段话会公开。"),
+        render_kw={"rows": 3},
+    )
+
+
+class RecordCut(Form):
+    """The amount and grounds of a budget cut."""
+
+    amount = MoneyField(
+        _l("调减金额"), [require_choice(_l("请填写金额。"))], description=_l("填写减少的数额，不带负号。")
+    )
+    document = StringField(
+        _l("调减依据"),
+        [required(_l("请填写文号或通知的名称。")), at_most(80), reject_personal_numbers],
+        description=_l("请填写文号或通知的名称。"),
+    )
+    reason = TextAreaField(
+        _l("调减理由"),
         [required(_l("请写一两句理由。")), at_most(500), reject_personal_numbers],
         description=_l("这段话会公开。"),
         render_kw={"rows": 3},

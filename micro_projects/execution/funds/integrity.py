@@ -139,7 +139,7 @@ def vouchers() -> Iterator[Finding]:
     for number, code in db.session.execute(
         select(TopUp.number, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
-        .where(TopUp.state == "posted", ~_has_posting("top_up", TopUp.id))
+        .where(TopUp.state == "posted", ~_has_posting("top_up", TopUp.id), ~_has_posting("cut", TopUp.id))
     ):
         yield Finding(CHECK, f"cycle {code}: the further grant {number} is not in the ledger")
     for number, code in db.session.execute(

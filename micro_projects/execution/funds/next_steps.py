@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import Executable, select
+from sqlalchemy import Executable, Select, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -30,6 +30,7 @@ from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
+_CUT = N_("核对资金调减%(amount)s（%(document)s），确认或退回")
 STRIKE = N_("核对追加拨款%(amount)s（%(document)s）的冲销，确认或者退回")
 PROJECT_STRIKE = N_("核对第%(number)d号分录的冲销，确认或者退回")
 FREEZE = N_("核对并确认冻结资金（%(document)s）")
@@ -60,19 +61,20 @@ def _build_record(
 
 
 def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
-    rows: Any = db.session.execute(*_select_top_ups(scope.place_ids)).all()
-    for top_up, code, place_id in rows:
+    for top_up, code, place_id in db.session.execute(*_select_top_ups(scope.place_ids)).all():
         record = _build_record(
             kind="top_up",
             number=top_up.number,
             cycle_code=code,
             cycle_id=top_up.cycle_id,
             place_id=place_id,
-            title=_("追加拨款"),
+            title=_("资金调减") if top_up.is_cut else _("追加拨款"),
         )
         facts = {"amount": top_up.amount, "document": top_up.document}
         roles = frozenset(OFFICES) - {top_up.office}
-        step = NextStep("funds.confirm_top_up", record, TOP_UP, facts=facts, roles=roles)
+        step = NextStep(
+            "funds.confirm_top_up", record, _CUT if top_up.is_cut else TOP_UP, facts=facts, roles=roles
+        )
         yield Assigner(scope).assign(step, step.name, excluding=[top_up.recorded_by])
 
 
@@ -134,13 +136,13 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
 
 
 @built_once
-def _select_top_ups(place_ids: Sequence[int]) -> Executable:
+def _select_top_ups(place_ids: Sequence[int]) -> Select[TopUp, str, int]:
     return (
         select(TopUp, SubjectRow.code, SubjectRow.place_id)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
         .where(SubjectRow.kind == "cycle", SubjectRow.place_id.in_(place_ids))
-        .where(TopUp.state == "recorded", Cycle.state == "open")
+        .where(TopUp.state == "recorded", (Cycle.state == "open") | TopUp.is_cut)
     )
 
 

@@ -61,7 +61,9 @@ def money(place: str, year: Slug) -> str:
         freezes=[row for row in freeze_queries.of_cycle(cycle.id) if row.freeze.confirmed_by],
         in_force=freeze_rules.IN_FORCE,
         closings=closing_queries.closings(cycle.id),
-        top_ups=top_up_queries.posted(cycle.id),
+        top_ups=top_up_queries.list_changes(cycle.id),
+        may_cut=cycle.state in ("open", "ended")
+        and may(actor, "funds.record_top_up", cycle.place_id, cycle.path),
         may_top_up=cycle.state == "open" and may(actor, "funds.record_top_up", cycle.place_id, cycle.path),
         may_freeze=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
         lines=queries.postings(cycle.id, limit=NEWEST),

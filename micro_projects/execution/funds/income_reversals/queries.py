@@ -292,6 +292,8 @@ def obstacle(cycle: Cycle, typed: IncomeEntry) -> Refused | None:
     if cycle.state == "ended" and is_closed(cycle.id):
         return None if typed.parts[-1].posting.act == "return" else Refused(rules.CLOSED)
     pool = find_available(cycle.id, "pool")
+    if first.act == "top_up":  # a cut may have taken it back already
+        pool = min(pool, -funds_queries.balance(cycle.id, "grant"))
     return Refused(rules.SPENT, balance=pool) if pool < first.amount else None
 
 

@@ -95,9 +95,11 @@ class Statement:
 
 
 def _negate_if_reversal(total: FlowTotal) -> FlowTotal:
-    """Convert a total of ledger reversal postings into a negative amount of the flow they undo; return other totals
+    """Convert a total of reversals or budget cuts into a negative amount of the flow they undo; return other totals
     unchanged.
     """
+    if (total.act, total.receives) == ("cut", "grant"):
+        return total._replace(gives="grant", receives=total.gives, fen=-total.fen)
     act = STRUCK.get((total.gives, total.receives)) if total.act == "strike" else None
     return FlowTotal(total.subject, act, total.receives, total.gives, -total.fen) if act else total
 

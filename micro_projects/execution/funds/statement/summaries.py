@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import N_
 INCOME = {
     "open": N_("年初拨款"),
     "top_up": N_("追加拨款"),
+    "cut": N_("资金调减"),
     "opening": N_("导入项目带来的资金"),
     "bring": N_("上年结转"),
     "contribute": N_("居民和单位出资"),
@@ -115,7 +116,7 @@ def sources(made: Statement) -> list[tuple[str, Money]]:
     """Return (label, amount) for the district grant, the carry-over and contributions."""
     totals = compute_totals(made)
     return [
-        (_("区财政拨款"), totals.opening + totals.top_ups),
+        (_("区财政拨款"), totals.granted),
         (_("上年结转"), totals.brought),
         *([(_("导入项目带来的资金"), totals.imported)] if totals.imported else []),
         (_("居民和单位出资"), totals.contributed),

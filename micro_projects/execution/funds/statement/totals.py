@@ -37,11 +37,18 @@ class Totals:
     """A use: passed to the year's other batches, net. Zero for a whole year."""
     imported: Money = ZERO
     """A source: what imported projects brought with them."""
+    cuts: Money = ZERO
+    """Taken off the grants."""
+
+    @property
+    def granted(self) -> Money:
+        """The opening grant and top-ups, less cuts."""
+        return self.opening + self.top_ups - self.cuts
 
     @property
     def public(self) -> Money:
-        """The cycle's public money: the opening grant, top-ups, the carry-over and transfers from other batches."""
-        return self.opening + self.top_ups + self.brought + self.from_batches + self.imported
+        """The cycle's public money: its grants, the carry-over and transfers from other batches."""
+        return self.granted + self.brought + self.from_batches + self.imported
 
     @property
     def allocated(self) -> Money:
@@ -64,6 +71,7 @@ def compute_totals(statement: Statement) -> Totals:
     return Totals(
         opening=Money(income["open"]),
         top_ups=Money(income["top_up"]),
+        cuts=Money(-income["cut"]),
         brought=Money(income["bring"]),
         contributed=Money(income["contribute"]),
         unallocated=Money(sum(balances[kind] for kind in FREE)),

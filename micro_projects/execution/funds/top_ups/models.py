@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class TopUp(HasState, Base):
-    """An additional grant (追加拨款) from the district to an open cycle."""
+    """An additional grant (追加拨款) from the district to an open cycle, or a budget cut (资金调减)."""
 
     __tablename__ = "top_up"
     __table_args__ = (
@@ -49,6 +49,7 @@ class TopUp(HasState, Base):
     recorded_at: Mapped[datetime]
     decided_office: Mapped[str | None]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    is_cut: Mapped[bool] = mapped_column(default=False, server_default=false())
 
 
 enforce_transitions("top_up", MACHINE)
@@ -60,16 +61,18 @@ add_check_trigger(
     sqlite_if=(
         "OLD.state <> 'recorded' OR NEW.cycle_id <> OLD.cycle_id OR NEW.amount <> OLD.amount "
         "OR NEW.document <> OLD.document OR NEW.reason <> OLD.reason OR NEW.office <> OLD.office "
-        "OR NEW.recorded_by <> OLD.recorded_by"
+        "OR NEW.recorded_by <> OLD.recorded_by OR NEW.is_cut <> OLD.is_cut"
     ),
 )
-# A top-up posting needs a confirmed top-up of exactly that amount.
+# The posting needs a confirmed top-up or cut of exactly that amount. A cut may first empty reserves into the pool.
 add_check_trigger(
     "posting_top_up",
     "posting",
     when="INSERT",
     sqlite_if=(
-        "NEW.act = 'top_up' AND NOT EXISTS (SELECT 1 FROM top_up t WHERE t.id = NEW.voucher_id "
-        "AND t.cycle_id = NEW.cycle_id AND t.state = 'posted' AND t.amount = NEW.amount)"
+        "NEW.act IN ('top_up', 'cut') AND NOT EXISTS (SELECT 1 FROM top_up t WHERE t.id = NEW.voucher_id "
+        "AND t.cycle_id = NEW.cycle_id AND t.state = 'posted' AND t.is_cut = (NEW.act = 'cut') "
+        "AND (t.amount = NEW.amount OR (t.is_cut AND t.amount > NEW.amount "
+        "AND (SELECT kind FROM ledger_account WHERE id = NEW.debit_id) = 'pool')))"
     ),
 )

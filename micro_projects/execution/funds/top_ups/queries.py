@@ -19,8 +19,8 @@ from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
-STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
-"""A SQL condition that a `TopUp` is posted and not reversed."""
+STANDS = (TopUp.state == "posted") & ~TopUp.is_cut & unstruck("top_up", TopUp.id)
+"""A SQL condition that a `TopUp` adds money, is posted and is not reversed."""
 
 
 def by_number(cycle_id: int, number: int) -> TopUp:
@@ -31,13 +31,18 @@ def by_number(cycle_id: int, number: int) -> TopUp:
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
     """Return a cycle's posted, unreversed top-ups in the order of posting."""
-    return db.session.scalars(*_select_posted_top_ups(cycle_id)).all()
+    return [row for row in list_changes(cycle_id) if not row.is_cut]
+
+
+def list_changes(cycle_id: int) -> Sequence[TopUp]:
+    """Return a cycle's posted cuts and unreversed top-ups in the order of posting."""
+    return db.session.scalars(*_select_changes(cycle_id)).all()
 
 
 @built_once
-def _select_posted_top_ups(cycle_id: int) -> Select[TopUp]:
-    """Build the query for a cycle's posted, unreversed top-ups, oldest first."""
-    return select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS).order_by(TopUp.state_since)
+def _select_changes(cycle_id: int) -> Select[TopUp]:
+    is_in_force = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
+    return select(TopUp).where(TopUp.cycle_id == cycle_id, is_in_force).order_by(TopUp.state_since)
 
 
 def is_known(cycle_id: int, document: str) -> bool:

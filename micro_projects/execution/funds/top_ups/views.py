@@ -1,4 +1,4 @@
-"""Views to record, show, confirm and reject top-ups."""
+"""Views to record, show, confirm and reject top-ups and budget cuts."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import two_person_rule
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.form_handling import build_breadcrumbs, handle_funds_form
-from micro_projects.execution.funds.forms import RecordTopUp
-from micro_projects.execution.funds.top_ups import actions, queries, rules
+from micro_projects.execution.funds.forms import RecordCut, RecordTopUp
+from micro_projects.execution.funds.top_ups import actions, cut_queries, queries, rules
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
@@ -52,6 +52,35 @@ def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
     )
 
 
+@bp.route("/c/<place>/<cycle:year>/money/cuts/new", methods=["GET", "POST"])
+@allow("funds.record_top_up")
+def record_cut(place: str, year: Slug) -> ResponseReturnValue:
+    """Show and handle the form for cutting the year's budget."""
+    cycle = cut_queries.find_granted_batch(cycle_queries.cycle(place, year))
+    require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
+    form = RecordCut()
+    return handle_funds_form(
+        form,
+        lambda now: (
+            actions.record(
+                get_actor(),
+                cycle,
+                form.amount.data or ZERO,
+                document=form.document.data,
+                reason=form.reason.data,
+                now=now,
+                is_cut=True,
+            ).number
+        ),
+        url_for("funds.money", place=place, year=year),
+        then=lambda number: url_for("funds.top_up", number=number, **cycle.url_args),
+        title=_("登记资金调减"),
+        lede=_("目前最多可以调减%(limit)s。", limit=cut_queries.find_largest_cut(cycle)),
+        label=_("登记并提请确认"),
+        trail=build_breadcrumbs(place_queries.place(place), year),
+    )
+
+
 @bp.get("/c/<place>/<cycle:year>/money/top-ups/<int:number>")
 @allow("funds.read")
 def top_up(place: str, year: Slug, number: int) -> str:
@@ -62,12 +91,13 @@ def top_up(place: str, year: Slug, number: int) -> str:
     is_staff = _can_confirm_top_ups(cycle)
     require(is_staff or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
-        "execution/funds/top_up.html",
+        "execution/funds/cut.html" if row.is_cut else "execution/funds/top_up.html",
+        limit=cut_queries.find_largest_cut(cycle) if row.is_cut and row.state == "recorded" else None,
         trail=build_breadcrumbs(community, year),
         place=community,
         cycle=cycle,
         top_up=row,
-        is_reversed=row.state == "posted" and row not in queries.posted(cycle.id),
+        is_reversed=row.state == "posted" and row not in queries.list_changes(cycle.id),
         is_staff=is_staff,
         is_recorder=is_staff and get_actor().id == row.recorded_by,
         may_confirm=is_staff
