@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.demo.simulation.answers import Answers
+from micro_projects.demo.simulation.answers import ANYTHING, Answers
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.routines import list_when_taken, take_task
@@ -33,6 +33,22 @@ def correct_notice(world: World, player: Player, task: Task) -> str | None:
     return _submit_correction(
         world, player, page, answers, "notice_typo", f"a character of {task.code} is corrected"
     )
+
+
+def replace_posting_photo(world: World, player: Player, task: Task) -> str:
+    """Post a notice with the wrong photo, and replace it."""
+    notice = player.open_result(take_task(world, player, task, {"photo|photo_alt": ANYTHING}))
+    page = player.follow(notice, "/corrections/.*/notice/1", r"/corrections/.*/posting/\d+")
+    description = f"the posting photo of {task.code} is replaced"
+    return _submit_correction(world, player, page, {"new-photo": ANYTHING}, "wrong_photo", description)
+
+
+def replace_receipt_scan(world: World, player: Player, task: Task) -> str:
+    """Claim a receipt with the wrong scan, and replace it."""
+    take_task(world, player, task)
+    page = _open_correction(player, world.open_record(player, task.code), "receipt")
+    description = f"a receipt's scan in {task.code} is replaced"
+    return _submit_correction(world, player, page, {"new-file_id": ANYTHING}, "wrong_scan", description)
 
 
 def correct_title(world: World, player: Player, task: Task) -> str:
