@@ -65,7 +65,7 @@ _USES_APPLICATION = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the ``--tier`` and ``--shard`` options."""
+    """Add the ``--tier``, ``--shard`` and ``--rotation`` options."""
     parser.addoption(
         "--tier",
         choices=(*tiers.TIERS, "all"),
@@ -76,6 +76,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         type=tiers.parse_shard,
         metavar="N/COUNT",
         help="run only this share of the integration tier's plain scenarios, such as 1/2; other tests all run",
+    )
+    parser.addoption(
+        "--rotation",
+        type=tiers.parse_shard,
+        default=os.environ.get("ROTATION") or None,
+        metavar="N/COUNT",
+        help="run only this share of the tests marked `repetition`, such as 1/4 (default: $ROTATION, or all)",
     )
 
 
@@ -90,8 +97,12 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Remove the tests outside the selected tier and shard from `items`."""
+    """Remove the tests outside the selected tier, shard and rotation from `items`."""
     selected, shard = _selected_tier(config), config.getoption("shard")
+    resting = set()
+    if rotation := config.getoption("rotation"):
+        repetitions = {item.nodeid for item in items if item.get_closest_marker("repetition")}
+        resting = repetitions - rotation.choose_repetitions(repetitions)
     kept, dropped = [], []
     for item in items:
         markers = {mark.name for mark in item.iter_markers()}
@@ -99,7 +110,9 @@ def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> No
             markers.add("browser")
         tier = tiers.choose_tier(tiers.find_folder(item.path), markers)
         in_shard = shard is None or shard.includes(item.path, markers)
-        (kept if selected in (tier, "all") and in_shard else dropped).append(item)
+        (kept if selected in (tier, "all") and in_shard and item.nodeid not in resting else dropped).append(
+            item
+        )
     config.hook.pytest_deselected(items=dropped)
     items[:] = kept
 
@@ -168,7 +181,11 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
     """
     config = session.config
     unfiltered = config.args == config.getini("testpaths") and not (
-        config.option.keyword or config.option.markexpr or config.option.collectonly or config.option.shard
+        config.option.keyword
+        or config.option.markexpr
+        or config.option.collectonly
+        or config.option.shard
+        or config.option.rotation
     )
     tier, handover = _selected_tier(config), os.environ.get("UNEXERCISED_FILE")
     checked = tier == "all" or (handover and tier != "postgres")

@@ -39,6 +39,7 @@ LOGINS = (
     "worker9",
     "neighbour01",
 )
+MAIN_USERS = ("", "resident01", "moderator", "auditor")
 
 COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
 """The users whose queries are counted."""
@@ -93,7 +94,10 @@ LIST_ACTIVITIES = {"front.home", "front.community", "counter.person"}
 """Pages that make one more query, for the coming activities."""
 
 
-@pytest.mark.parametrize("login", LOGINS)
+@pytest.mark.parametrize(
+    "login",
+    [pytest.param(login, marks=() if login in MAIN_USERS else pytest.mark.repetition) for login in LOGINS],
+)
 def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, login: str) -> None:
     client = app.test_client()
     if login:

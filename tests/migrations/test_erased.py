@@ -9,13 +9,12 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
 
 
 def test_migration_clears_household_and_login_of_erased_people_only(databases, database_kind) -> None:
-    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0039")
+    engine = create_engine(databases.at_schema(database_kind, "0039"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         for person_id in PEOPLE:

@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from support.old_rows import AT, OldRows, old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 CLOSED, RECTIFYING, SUSPENDED, PROCURING, EVALUATING = range(11, 16)
 AUTHOR, FIRM, SUPERVISOR, OFFICER = range(1, 5)
 
@@ -21,9 +21,8 @@ AUTHOR, FIRM, SUPERVISOR, OFFICER = range(1, 5)
 @pytest.fixture
 def database_url(databases: Any, database_kind: str) -> str:
     """An application that stands at 0004."""
-    url: str = databases.bare(database_kind)
+    url: str = databases.at_schema(database_kind, "0004")
     engine = create_engine(url, poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0004")
     with old_rows(engine) as rows:
         _insert_base_rows(rows)
         _insert_closed_project(rows)

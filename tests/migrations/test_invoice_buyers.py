@@ -6,13 +6,12 @@ import sqlalchemy as sa
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.integration]
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 STORED = "SELECT i.seller, i.total, c.tax FROM invoice i JOIN invoice_correction c USING (payment_id)"
 
 
 def test_migration_0051_keeps_invoices_corrections_and_triggers(databases, database_kind):
-    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0050")
+    engine = sa.create_engine(databases.at_schema(database_kind, "0050"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         rows.put("person", id=1)

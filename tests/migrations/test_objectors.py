@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 STRANGER, MARKED, RESIDENT, SIGNED_IN = 1, 2, 3, 4
 
 
@@ -20,8 +20,7 @@ def marked_objector_ids(engine: sa.Engine) -> list[int]:
 
 
 def test_migration_marks_staff_entered_objectors_not_on_roll_once(databases, database_kind) -> None:
-    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0037")
+    engine = create_engine(databases.at_schema(database_kind, "0037"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         for person in (STRANGER, MARKED, RESIDENT, SIGNED_IN):

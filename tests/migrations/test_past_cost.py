@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 OWED = {11: 0, 12: 7_000}
 
 
@@ -19,8 +19,7 @@ def costs(engine: sa.Engine) -> list[int]:
 
 
 def test_migration_adds_amount_owed_to_past_project_cost(databases, database_kind) -> None:
-    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0035")
+    engine = create_engine(databases.at_schema(database_kind, "0035"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         rows.put("person", id=1)

@@ -84,10 +84,10 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 @pytest.mark.parametrize(
     ("release", "gated"),
     [
-        ("first_release", {True, False}),
-        ("second_release", {True}),
-        ("third_release", {True}),
-        ("fourth_release", {True, False}),
+        pytest.param("first_release", {True, False}, marks=pytest.mark.repetition),
+        pytest.param("second_release", {True}, marks=pytest.mark.repetition),
+        pytest.param("third_release", {True}, marks=pytest.mark.repetition),
+        pytest.param("fourth_release", {True, False}, marks=pytest.mark.repetition),
         ("fifth_release", {True, False}),
     ],
 )

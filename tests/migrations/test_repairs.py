@@ -9,15 +9,14 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 PAID_FOR = (
     "SELECT m.id, m.amount, m.reason, r.amount FROM mending m JOIN payment_request r ON r.mending_id = m.id"
 )
 
 
 def test_migration_0036_keeps_repairs_payments_and_triggers(databases, database_kind) -> None:
-    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0035")
+    engine = create_engine(databases.at_schema(database_kind, "0035"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         rows.put("person", id=1)

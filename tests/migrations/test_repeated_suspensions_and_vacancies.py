@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
 KEPT = ("suspension", "seat_vacancy", "by_election")
 FIRST = {
     "suspension": {"ground": "defect", "text": "扶手松动", "state": "void"},
@@ -26,8 +26,7 @@ def read_rows_and_triggers(engine: sa.Engine) -> tuple[object, ...]:
 def test_migration_0048_keeps_rows_and_refuses_downgrade_with_repeated_records(
     databases, database_kind
 ) -> None:
-    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrations.upgrade(engine, "0047")
+    engine = create_engine(databases.at_schema(database_kind, "0047"), poolclass=sa.NullPool)
     with old_rows(engine) as rows:
         for table, fields in FIRST.items():
             rows.put(table, id=7, **fields)

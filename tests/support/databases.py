@@ -89,6 +89,28 @@ class Databases:
         self._made.append((kind, name))
         return self._url(kind, name)
 
+    def at_schema(self, kind: str, revision: str) -> str:
+        """Return the URL of a new database with an old schema, which is built once from the nearest older one."""
+        from micro_projects.ops import migrations
+
+        template = f"schema_{revision}"
+        with rundir.file_lock(self.folder, f"{kind}-schemas"):
+            built = [path.stem.removeprefix(f"{kind}-") for path in self.folder.glob(f"{kind}-schema_*.done")]
+            if template not in built:
+                self._drop(kind, template)  # half made by a worker that failed
+                if older := max((name for name in built if name < template), default=None):
+                    self._copy(kind, older, template)
+                else:
+                    self._create(kind, template)
+                engine = create_engine(self._url(kind, template), poolclass=NullPool)
+                migrations.upgrade(engine, revision)
+                engine.dispose()
+                (self.folder / f"{kind}-{template}.done").touch()
+        name = f"t{os.getpid()}_{next(_COUNT)}"
+        self._copy(kind, template, name)
+        self._made.append((kind, name))
+        return self._url(kind, name)
+
     def keep(self, url: str) -> str:
         """Copy a database for `bring_back` and return the copy's name. It must have no open connections."""
         kind, name = self._of(url)

@@ -66,6 +66,11 @@ def test_a_plain_scenario_is_in_one_shard_and_other_tests_are_in_both(folder, ma
     assert min(len(first), len(second)) >= 40
 
 
+def test_each_repetition_has_one_turn_whatever_the_order_of_collection():
+    shares = [tiers.Shard(number, 3).choose_repetitions("gfedcba") for number in (1, 2, 3)]
+    assert shares == [set("adg"), set("be"), set("cf")]
+
+
 @pytest.mark.parametrize("text", ["", "1", "0/2", "3/2", "1/0", "half"])
 def test_an_invalid_shard_is_rejected_with_an_example(text):
     with pytest.raises(ArgumentTypeError, match="such as 1/2"):

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import zlib
 from argparse import ArgumentTypeError
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -69,6 +69,10 @@ class Shard:
         if cross_cutting or choose_tier(folder, markers) != "integration":
             return True
         return zlib.crc32(path.relative_to(TESTS).as_posix().encode()) % self.count == self.number - 1
+
+    def choose_repetitions(self, test_ids: Iterable[str]) -> set[str]:
+        """Return this share of the tests marked `repetition`. They are dealt in turn, which spreads costly neighbours."""
+        return set(sorted(test_ids)[self.number - 1 :: self.count])
 
 
 def parse_shard(text: str) -> Shard:
