@@ -1,8 +1,9 @@
-"""Two contract types for Import Linter, which `make check` runs with the contracts in pyproject.toml."""
+"""Contract types for Import Linter, which `make check` runs with the contracts in pyproject.toml."""
 
 from __future__ import annotations
 
 import ast
+from fnmatch import fnmatchcase
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
@@ -26,6 +27,38 @@ class AcyclicModules(Contract):
         """Print the cycle."""
         output.print_error(" -> ".join(check.metadata["cycle"]))
         output.print_error("Move what these modules share into one that imports none of them.")
+
+
+class ForbiddenByName(Contract):
+    """Like `forbidden`, with shell patterns. The built-in wildcards cannot match part of a name, as in `*_rules`."""
+
+    source_modules = fields.ListField(fields.StringField())
+    forbidden_modules = fields.ListField(fields.StringField())
+    allow_indirect_imports = fields.BooleanField(default=False)
+
+    def check(self, graph: ImportGraph, verbose: bool) -> ContractCheck:
+        """Look for sources that import a forbidden module."""
+        sources = _match_modules(graph, self.source_modules)
+        find_importers = (
+            graph.find_modules_that_directly_import
+            if self.allow_indirect_imports
+            else graph.find_downstream_modules
+        )
+        chains = [
+            graph.find_shortest_chain(source, forbidden)
+            for forbidden in _match_modules(graph, self.forbidden_modules)
+            for source in sources & find_importers(forbidden)
+        ]
+        return ContractCheck(kept=not chains, metadata={"chains": chains})
+
+    def render_broken_contract(self, check: ContractCheck) -> None:
+        """Print each chain of imports."""
+        for chain in sorted(check.metadata["chains"]):
+            output.print_error(" -> ".join(chain))
+
+
+def _match_modules(graph: ImportGraph, patterns: list[str]) -> set[str]:
+    return {module for module in graph.modules if any(fnmatchcase(module, pattern) for pattern in patterns)}
 
 
 class FileImports(Contract):
