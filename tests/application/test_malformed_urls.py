@@ -6,54 +6,10 @@ import re
 
 import pytest
 from flask import Flask
-from werkzeug.datastructures import ImmutableMultiDict
 
 from support.founded import PASSWORD
-from support.routes import addresses
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
-
-NUMBERS = ("0", "-1", "987654", "2147483648", "9" * 40)
-KEYS = ("²", "١", "-1", "9" * 40, "0-²", "1-" + "9" * 40, "'", "%00", "")
-_LAST = re.compile(r"\d+(?=\D*$)")
-
-
-@pytest.mark.parametrize("login", ["", "worker1", "officer", "auditor"])
-def test_odd_ids_and_page_keys_never_cause_server_error(
-    app: Flask, login: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Further keys are tried only on pages that read the first; other pages ignore them."""
-    read: list[str] = []
-    get = ImmutableMultiDict.get
-
-    def noting(values, key, *more, **named):
-        if key == "after":
-            read.append(key)
-        return get(values, key, *more, **named)
-
-    monkeypatch.setattr(ImmutableMultiDict, "get", noting)
-    client = app.test_client()
-    client.inspect = False  # type: ignore[attr-defined]
-    if login:
-        client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
-    with_number = {r.endpoint for r in app.url_map.iter_rules() if "<int:" in r.rule or "<cycle:" in r.rule}
-    walked = paged = 0
-    for endpoint, path in addresses(app):
-        if path is None or endpoint == "front.readyz":
-            continue
-        read.clear()
-        tries = [f"{path}{'&' if '?' in path else '?'}after={key}" for key in KEYS]
-        if endpoint in with_number:
-            tries += [_LAST.sub(number, path) for number in NUMBERS]
-        for tried in tries:
-            if tried != tries[0] and "after=" in tried and not read:
-                continue
-            status = client.get(tried).status_code  # an unexpected error propagates to the test
-            assert status < 500, f"{tried}: {status}"
-            walked += 1
-        paged += bool(read)
-    assert walked > 500
-    assert paged, "no page was seen to read its key"
 
 
 @pytest.mark.parametrize("number", ["2147483648", "9" * 40])

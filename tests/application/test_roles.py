@@ -1,14 +1,16 @@
 """Each role opens each page, with no server error, no unauthorised access and no write.
 
-A page may make 8 queries for a visitor and 12 for a signed-in user.
+A page may make 8 queries for a visitor and 12 for a signed-in user. The same sweep tries odd ids and page keys.
 """
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
-from flask import Flask
+from flask import Flask, request
+from werkzeug.datastructures import ImmutableMultiDict
 
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.rules import ROLES
@@ -92,13 +94,35 @@ archive and personal data exports contain everything.
 """
 LIST_ACTIVITIES = {"front.home", "front.community", "counter.person"}
 """Pages that make one more query, for the coming activities."""
+MISTYPING = ("", "worker1", "officer", "auditor")
+"""The users who also try malformed URLs."""
+NUMBERS = ("0", "-1", "987654", "2147483648", "9" * 40)
+KEYS = ("²", "١", "-1", "9" * 40, "0-²", "1-" + "9" * 40, "'", "%00", "")
+_LAST = re.compile(r"\d+(?=\D*$)")
+
+
+@pytest.fixture
+def paged_endpoints(monkeypatch):
+    """The endpoints that were seen to read a page key. The others ignore it."""
+    endpoints = set()
+    get = ImmutableMultiDict.get
+
+    def note_key(values, key, *more, **named):
+        if key == "after":
+            endpoints.add(request.endpoint)
+        return get(values, key, *more, **named)
+
+    monkeypatch.setattr(ImmutableMultiDict, "get", note_key)
+    return endpoints
 
 
 @pytest.mark.parametrize(
     "login",
     [pytest.param(login, marks=() if login in MAIN_USERS else pytest.mark.repetition) for login in LOGINS],
 )
-def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, login: str) -> None:
+def test_every_page_respects_access_and_query_budget_for_each_role(
+    app: Flask, login: str, paged_endpoints
+) -> None:
     client = app.test_client()
     if login:
         signed = client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
@@ -106,7 +130,8 @@ def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, l
     who = _actor(app, login)
     wrong = []
     walked = 0
-    for endpoint, path in addresses(app):
+    pages = list(addresses(app))
+    for endpoint, path in pages:
         if path is None:
             continue
         walked += 1
@@ -124,8 +149,25 @@ def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, l
         if status == 200 and login in COUNTED:
             most = MORE.get(endpoint, SIGNED_IN if login else VISITOR) + (endpoint in LIST_ACTIVITIES)
             wrong += _check_query_budget(client, path, asked, most)
+    if login in MISTYPING:
+        wrong += _try_malformed_urls(app, client, pages, paged_endpoints)
     assert walked > 120
     assert not wrong, "\n".join(wrong)
+
+
+def _try_malformed_urls(app, client, pages, paged_endpoints):
+    """Report server errors for odd page keys and ids."""
+    assert paged_endpoints, "no page was seen to read its key"
+    numbered = {rule.endpoint for rule in app.url_map.iter_rules() if re.search("<int:|<cycle:", rule.rule)}
+    urls = []
+    for endpoint, path in pages:
+        if path and endpoint in paged_endpoints:
+            urls += [f"{path}{'&' if '?' in path else '?'}after={key}" for key in KEYS]
+        if path and endpoint in numbered:
+            urls += [_LAST.sub(number, path) for number in NUMBERS]
+    assert len(urls) > 300
+    client.inspect = False
+    return [f"{url}: {status}" for url in urls if (status := client.get(url).status_code) >= 500]
 
 
 def _check_query_budget(client: Any, path: str, asked: list[str], most: int) -> list[str]:
