@@ -16,6 +16,7 @@ from micro_projects.disclosure.forms import build_posting_form
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display
 from micro_projects.disclosure.notices.actions import report_posted
+from micro_projects.disclosure.notices.joint_posting import suggest_board
 from micro_projects.disclosure.notices.repeated_posting import is_repeated_posting
 from micro_projects.disclosure.task_queries import list_board_tasks
 from micro_projects.extensions import db
@@ -39,7 +40,8 @@ class PostingTable(BulkTable[Notice]):
     def build_sections(self) -> Mapping[str, Form]:
         """Create the form for the board and photo, suggesting the board used last."""
         self.boards = boards(self.cycle.place_id)
-        self.shared = build_posting_form(self.cycle.pack, next(iter(self.boards), ""))
+        self.shared = build_posting_form(self.cycle.pack, suggest_board(self.boards))
+        del self.shared["together"]  # the rows are the choice
         return {_("共同的内容"): self.shared}
 
     def load_records(self) -> Mapping[str, Notice]:

@@ -42,7 +42,7 @@ PRESETS = {
     "standalone": Preset(
         N_("议事会独立使用"),
         N_("2万元以内的项目走简易程序；提案有2人附议即可，全部由议事会表决。"),
-        replace(_BASE, procedure="simplified", resolve_by="council", seconders=2),
+        replace(_BASE, procedure="simplified", resolve_by="council", seconders=2, no_objection_box=True),
     ),
 }
 DEFAULT_PRESET = "simplified"

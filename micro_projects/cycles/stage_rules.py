@@ -26,7 +26,7 @@ WORDS = {
     "screening": N_("提案征集已经结束，正在核对附议、做初审；每件提案的去向和理由都会公示。"),
     "shown": N_("每件提案的去向和理由正在公示，有不同意见可以提异议。"),
     "letter_box": N_("公示期已满，正在核对意见箱；核对完进入下一步。"),
-    "box_checked": N_("公示期已满，意见箱已经核对；公示生效后进入下一步。"),
+    "box_checked": N_("公示期已满，公示生效后进入下一步。"),
     "notice_owed": N_("系统曾经无法访问，公示期还要顺延；顺延以后还可以提异议。"),
     "held": N_("有异议还没有答复，答复以前不会进入下一步。"),
     "deliberating": N_("居民、街道专员和议事会正在商量：这件事该不该办、怎么办、要花多少钱。"),
@@ -76,7 +76,7 @@ class NoticeSummary:
     days_owed: bool = False
     """Whether the period has ended but is about to be extended for an outage."""
     box_checked: bool = False
-    """Whether a community worker has checked the physical objection box."""
+    """Whether a community worker has checked the physical objection box, or there is none."""
     project_title: str = ""
     """Empty unless the notice is about one project."""
 

@@ -72,7 +72,8 @@ def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲�
         worker.submit(f"/notices/{code}/report", files=photo, board=board, photo_alt=f"贴在{board}的公示")
     for code in codes:
         stage.go(_get_notice_deadlines(stage, code)[0] + timedelta(hours=9))
-        worker.submit(f"/notices/{code}", "/letter-box")
+        if "/letter-box" in (page := worker.get(f"/notices/{code}")).html:
+            worker.send(page, "/letter-box")
     for code in codes:
         stage.go(_get_notice_deadlines(stage, code)[1] + timedelta(minutes=1))
     return worker.get(f"/notices/{codes[-1]}")

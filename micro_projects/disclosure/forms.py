@@ -12,12 +12,14 @@ from wtforms import (
     RadioField,
     SelectChoice,
     SelectField,
+    SelectMultipleField,
     StringField,
     SubmitField,
     TelField,
     TextAreaField,
 )
 from wtforms.validators import Optional
+from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -74,12 +76,12 @@ class AssistedObjectionForm(ObjectionForm):
     channel = RadioField(
         _l("怎样提出的"),
         [require_choice()],
-        choices=[SelectChoice("counter", _l("在窗口当面提出")), SelectChoice("letter", _l("写信投进意见箱"))],
+        choices=[SelectChoice("counter", _l("当面提出")), SelectChoice("letter", _l("写信提出"))],
     )
     box_on = DateField(
-        _l("信投进意见箱的日期"),
+        _l("交信日期"),
         [Optional()],
-        description=_l("写信的才填；以邮戳或开箱记录为准，必须在公示期内。"),
+        description=_l("写信的才填；以邮戳或收信记录为准，必须在公示期内。"),
     )
     submit = SubmitField(_l("登记异议"))
 
@@ -119,6 +121,13 @@ class ReportPosted(Form):
         [required(_l("请填写张贴的地点。")), at_most(80)],
         description=_l("以前贴过的地方可以直接选，也可以自己写。"),
         render_kw={"list": "boards", "autocomplete": "off"},
+    )
+    together = SelectMultipleField(
+        _l("同时张贴的公示"),
+        choices=[],
+        description=_l("勾选贴在同一处的，一并登记。"),
+        widget=ListWidget(prefix_label=False),
+        option_widget=CheckboxInput(),
     )
     photo = PhotoField(_l("张贴后的照片"), [required(_l("请附一张贴好以后的照片。"))])
     photo_alt = AltField(of="photo")

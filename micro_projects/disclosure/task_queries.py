@@ -62,7 +62,7 @@ def select_board_chore(now: datetime) -> ColumnElement[str | None]:
         (is_running & board_queries.has_pending_report(), "look"),
         (is_running & ~board_queries.is_posted(), "post"),
         (is_running & _is_printout_outdated(), "new"),
-        (~is_running & Notice.letter_box_at.is_(None) & waiting.correlate(Notice), "box"),
+        (~is_running & Notice.has_box & Notice.letter_box_at.is_(None) & waiting.correlate(Notice), "box"),
     )
 
 

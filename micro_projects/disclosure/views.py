@@ -9,6 +9,7 @@ from typing import Any
 
 from flask import jsonify, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from wtforms import SelectChoice
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.places import queries as place_queries
@@ -21,8 +22,17 @@ from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.facts.part_labels import part_name
 from micro_projects.disclosure.forms import ReportPosted, build_posting_form
 from micro_projects.disclosure.log import queries
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.notice_kinds import KINDS
-from micro_projects.disclosure.notices import actions, current_text, display, headings, listing, page_queries
+from micro_projects.disclosure.notices import (
+    actions,
+    current_text,
+    display,
+    headings,
+    joint_posting,
+    listing,
+    page_queries,
+)
 from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.disclosure.notices.repeated_posting import is_repeated_posting
 from micro_projects.disclosure.objections import queries as objection_queries
@@ -37,6 +47,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
@@ -62,6 +73,7 @@ def notice(code: str) -> str:
         cycle=page.of_cycle,
         title=headings.format_title(page.notice, page.entry, page.place, links),
         issuer=headings.format_issuer(page.place),
+        by_letter=headings.describe_letter_recipient(page.notice, at),
         kind_name=display.format_kind(page.notice),
         summary=summary,
         digest=digest,
@@ -153,23 +165,40 @@ def of_place(place: str) -> str:
 def report_form(code: str) -> ResponseReturnValue:
     """Show the form on which a worker reports posting a notice on a board."""
     page = page_queries.load_notice_page(code)
-    return _render_report_form(page, build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack))
+    form, companions = _build_report_form(page)
+    published_on = page.notice.posted_at.astimezone(ZONE).date()
+    form.together.data = [
+        other.code for other in companions if other.posted_at.astimezone(ZONE).date() == published_on
+    ]
+    return _render_report_form(page, form)
+
+
+def _build_report_form(page: page_queries.NoticePage) -> tuple[ReportPosted, list[Notice]]:
+    """Return the posting form, and the other notices that it offers."""
+    form = build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack)
+    titles = joint_posting.load_companions(page, now(), form.together.data or ())
+    form.together.choices = [
+        SelectChoice(other.code, f"{title} {other.code}") for other, title in titles.items()
+    ]
+    return form, list(titles)
 
 
 @bp.post("/notices/<code>/report")
 @allow("notice.report_posted")
 def report(code: str) -> ResponseReturnValue:
-    """Record that a notice was posted on a board, with the uploaded photo."""
+    """Record that a notice and those ticked with it were posted on a board, with the uploaded photo."""
     page = page_queries.load_notice_page(code)
     notice_row = page.notice
-    form = build_posting_form(cycle_queries.by_id(page.notice.cycle_id).pack)
+    form, companions = _build_report_form(page)
+    posted = [notice_row, *(other for other in companions if other.code in (form.together.data or ()))]
 
     def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""
         if is_repeated_posting(get_actor(), notice_row, form.board.data, at):
             return
         file_id = _attach_posting_photo(form, notice_row, at)
-        actions.report_posted(get_actor(), notice_row, form.board.data, file_id, at)
+        for posted_notice in posted:
+            actions.report_posted(get_actor(), posted_notice, form.board.data, file_id, at)
 
     return handle_form(
         form,
@@ -202,6 +231,9 @@ def _render_report_form(
     require(may(get_actor(), "notice.report_posted", notice_row.place_id, notice_row.path), NOT_ALLOWED)
     extended_at = extension_queries.load_last_extension_times([notice_row.id]).get(notice_row.id)
     extra = format_refusal_lines(refused)
+    boards = board_queries.boards(notice_row.place_id)
+    if not form.is_submitted():
+        form.board.data = joint_posting.suggest_board(boards)
     return render_template(
         "disclosure/report.html",
         notice=notice_row,
@@ -209,7 +241,7 @@ def _render_report_form(
         extra=extra,
         keep_until=display.get_keep_until(notice_row, extended_at),
         title=display.title(notice_row),
-        boards=board_queries.boards(notice_row.place_id),
+        boards=boards,
         sheets=printout_queries.forms_made(notice_row.id),
         lacking=[f"{char}（U+{ord(char):04X}）" for char in printout_data.find_unprintable_chars(page)],
     )

@@ -136,7 +136,11 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[NoticeLi
         *_select_notices(cycle_ids, path, now)
     ):
         posted = NoticeSummary(notice.kind, notice.posted_at, notice.ends_at, *counts)
-        posted = replace(posted, box_checked=notice.letter_box_at is not None, project_title=title or "")
+        posted = replace(
+            posted,
+            box_checked=notice.letter_box_at is not None or not notice.has_box,
+            project_title=title or "",
+        )
         if outage and not posted.passed and seems_over_after(notice, [outage], now):
             summaries[notice.id] = NoticeListItem(notice, replace(posted, days_owed=True))
         summaries.setdefault(notice.id, NoticeListItem(notice, posted, bool(leaves_standard)))

@@ -152,7 +152,8 @@ class Town:
             assert notice.gate_confirmed_at is not None
             ends, opens = notice.ends_at, notice.gate_confirmed_at
         self.go(ends + timedelta(hours=9))
-        worker.submit(path, "/letter-box")
+        if "/letter-box" in worker.get(path).html:
+            worker.submit(path, "/letter-box")
         self.go(opens + timedelta(minutes=1))
 
     def propose(self, base: str) -> list[str]:

@@ -26,7 +26,7 @@ def plan_notices(community: Community) -> Iterator[Task]:
         if notice.ends_at is not None and notice.ends_at > community.now:
             if not is_posted:
                 yield Task(notice.code, partial(notice_stops.report_posting, community.stage, notice.code))
-        elif notice.letter_box_at is None:
+        elif notice.has_box and notice.letter_box_at is None:
             yield community.plan_form(notice.code, "worker1", f"/notices/{notice.code}", "/letter-box")
 
 

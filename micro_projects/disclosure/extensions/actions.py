@@ -163,9 +163,10 @@ def _extend_period(
         )
     )
     db.session.flush()
+    latest_gate = new_period.gate_unconfirmed if notice.has_box else new_period.gate_confirmed
     notice.ends_at = new_period.ends
     notice.gate_confirmed_at = rules.no_sooner(new_period.gate_confirmed, notice.gate_confirmed_at)
-    notice.gate_unconfirmed_at = rules.no_sooner(new_period.gate_unconfirmed, notice.gate_unconfirmed_at)
+    notice.gate_unconfirmed_at = rules.no_sooner(latest_gate, notice.gate_unconfirmed_at)
     notice.provisional = notice.provisional or new_period.provisional
     notice.letter_box_at = None  # the box must be checked again after the new last day
     db.session.flush()

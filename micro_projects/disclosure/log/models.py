@@ -13,6 +13,7 @@ from sqlalchemy import (
     select,
     true,
 )
+from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_not_null, limit_column_statistics
@@ -151,6 +152,11 @@ class Notice(Base):
     """When a worker confirmed emptying the letter box after the period ended."""
     corrected_at: Mapped[datetime | None] = mapped_column(default=None)
     """When its text was last corrected; see `notices.current_text`."""
+
+    @hybrid_property
+    def has_box(self) -> bool:
+        """Whether an objection box must be checked. Under `no_objection_box`, both release times are the early one."""
+        return self.gate_confirmed_at != self.gate_unconfirmed_at
 
 
 class NoticeSubject(Base):

@@ -14,7 +14,7 @@ NO_NOTICE = Refusal(
 NOTICE_RUNNING = Refusal(
     "notice_running",
     N_("公示还在进行，不能进入下一步。"),
-    N_("公示到%(ends)s为止；期满并核对意见箱后，系统会自动进入下一步。"),
+    N_("公示到%(ends)s为止；公示生效后，系统会自动进入下一步。"),
 )
 # These share the code above: for an API client they all mean "not released yet".
 AWAITS_LETTER_BOX = Refusal(
@@ -63,6 +63,9 @@ NO_PROOF = Refusal(
 )
 NOT_OVER_YET = Refusal(
     "not_over_yet", N_("公示期还没有结束，意见箱还不能做最后核对。"), N_("请在%(ends)s之后再核对。")
+)
+NO_BOX = Refusal(
+    "no_objection_box", N_("本批次不设意见箱，无须核对。"), N_("收到书面异议的，请在公示页代为登记。")
 )
 ALREADY_CONFIRMED = Refusal("already_confirmed", N_("意见箱已经核对过了。"), N_("不需要再办。"))
 NUMBER_EARLY = Refusal(

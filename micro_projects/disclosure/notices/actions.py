@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from hashlib import sha256
 from typing import Any
@@ -61,13 +62,16 @@ def post_notice(
     back. A `simplified` notice has the period of the simplified procedure.
     """
     assert owner.cycle_id is not None
-    days = cycle_queries.by_id(owner.cycle_id).pack.for_procedure(simplified).get_notice_days(kind)
+    ruleset = cycle_queries.by_id(owner.cycle_id).pack
+    days = ruleset.for_procedure(simplified).get_notice_days(kind)
     if not with_period:
         days = None
     if simplified:
         facts = {**facts, "simplified": True}
     calendar = place_queries.calendar()
     period = calendar_rules.notice_period(now, days, calendar) if days else None
+    if period and ruleset.no_objection_box:
+        period = replace(period, gate_unconfirmed=period.gate_confirmed)
     number = queries.next_number(owner.code, kind)
     code = f"{owner.code}-{kind}" + (f".{number}" if number > 1 else "")
     ref = Subject(owner.kind, owner.id)
@@ -198,6 +202,7 @@ def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     """
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
     ends = require_found(notice.ends_at, NO_PERIOD)
+    require(notice.has_box, rules.NO_BOX)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
     require(not extension_queries.gains_days(notice, now), extension_rules.DAYS_OWED)
@@ -215,7 +220,8 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     require_over(notice, subject, now)
     require(not extension_queries.has_uncompensated_outage(notice, now), extension_rules.NOT_ALONE)
     require(not extension_queries.runs_again(notice, now), extension_rules.NOT_HUNG)
-    if notice.letter_box_at is None and not queries.was_disclosed(notice, "notice.unconfirmed"):
+    is_unchecked = notice.has_box and notice.letter_box_at is None
+    if is_unchecked and not queries.was_disclosed(notice, "notice.unconfirmed"):
         _disclose_about_notice(
             notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind in AT_ONCE else UNCONFIRMED, now
         )
@@ -317,7 +323,7 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
         return Refused(rules.AWAITS_EXTENSION)
     if gate <= now:
         return Refused(rules.RELEASE_DUE)
-    if checked:
+    if checked or not notice.has_box:
         return Refused(rules.AWAITS_RELEASE, gate=gate)
     return Refused(rules.AWAITS_LETTER_BOX, earliest=notice.gate_confirmed_at, gate=gate)
 

@@ -1,20 +1,24 @@
-"""How a notice is headed: its formal title, its subject in lists, and its issuer."""
+"""How a notice is headed: its formal title, its subject in lists, its issuer and who takes letters."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from datetime import datetime
 
 from flask_babel import gettext as _
 
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.labels import format_period
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
+from micro_projects.web import sole_community
 from micro_projects.web.formatting import get_place_name
 
+_MOST_RECIPIENTS = 3
 _TITLES = {
     "C1": N_("关于%(place)s%(subject)s民生微实事实施细则的公示"),
     "D1": N_("关于%(place)s%(subject)s民生微实事提案的公示"),
@@ -66,6 +70,21 @@ def _name_subject(notice: Notice, entry: LogEntry, links: Mapping[int, SubjectLi
 def format_issuer(place: Place) -> str:
     """Return the name of the body that issues an area's notices."""
     name = get_place_name(place)
+    if sole_community.get().standalone:
+        return str(_("%(place)s居民议事会", place=name))
     if place.level == "community":
         return str(_("%(place)s居民委员会", place=name))
     return str(_("%(place)s办事处", place=name)) if place.level == "subdistrict" else name
+
+
+def describe_letter_recipient(notice: Notice, at: datetime) -> str:
+    """Say whom to hand a written objection: the workers in office at `at`. Empty if there is a box or no period."""
+    if notice.has_box or notice.ends_at is None:
+        return ""
+    names = dict.fromkeys(holder.name for holder in people_queries.holders(notice.path, at, ("worker",)))
+    return str(
+        _(
+            "书面异议请交给%(names)s，写明公示编号、姓名和电话，并索取异议编号。",
+            names=_("、").join(list(names)[:_MOST_RECIPIENTS]) or _("社区工作者"),
+        )
+    )

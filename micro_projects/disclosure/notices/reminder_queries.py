@@ -57,6 +57,7 @@ def select_unconfirmed(now: Moment) -> Select[Notice]:
     """Return a query for the ended notices with a held subject whose letter box check is due or late."""
     query = select(Notice).where(
         Notice.ends_at <= now,
+        Notice.has_box,
         Notice.letter_box_at.is_(None),
         Notice.gate_confirmed_at <= now + BEFORE_NOON,
         Notice.gate_unconfirmed_at > now,

@@ -141,7 +141,7 @@ NO_PERIOD = Refusal(
 PERIOD_OVER = Refusal(
     "period_over",
     N_("公示期已经结束，不能再提异议。"),
-    N_("公示到%(ends)s为止。如果您在此之前把信投进了意见箱，请联系社区工作人员登记。"),
+    N_("公示到%(ends)s为止。如果您在此之前交过书面异议，请联系社区工作人员登记。"),
 )
 SAY_HOW = Refusal(
     "say_how_affected",
@@ -165,7 +165,7 @@ NOT_ENTERED = Refusal(
 """Shown to a worker instead of `ALREADY_OPEN`, which would identify a confidential objector."""
 BOX_DATE = Refusal(
     "box_date",
-    N_("信件投进意见箱的日期不在公示期内，不能登记为异议。"),
+    N_("交信日期不在公示期内，不能登记为异议。"),
     N_("公示期从%(posted)s到%(ends)s。请核对邮戳或收件记录上的日期；期外的来信按普通来信答复。"),
     422,
 )
@@ -204,7 +204,7 @@ TOO_MANY = Refusal(
     "too_many_today",
     N_("您今天对这份公示已经提了%(count)d件异议，今天不能再在网上提了。"),
     N_(
-        "已经提的都会办理。还有别的意见，今天可以到社区窗口、写信投进意见箱，一样作数；明天还在公示期内的，也可以明天再提。"
+        "已经提的都会办理。还有别的意见，今天可以当面或写信提出，一样作数；明天还在公示期内的，也可以明天再提。"
     ),
     429,
 )

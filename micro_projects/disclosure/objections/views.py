@@ -94,11 +94,11 @@ def enter_post(code: str) -> ResponseReturnValue:
     form = offer_subjects(AssistedObjectionForm(), notice)
     valid = form.validate()
     if valid and form.channel.data == "letter" and not form.box_on.data:
-        form.box_on.errors = [_("请填写信投进意见箱的日期。")]
+        form.box_on.errors = [_("请填写交信日期。")]
         valid = False
     today = now().astimezone(ZONE).date()
     if valid and form.channel.data != "letter" and form.box_on.data not in (None, today):
-        form.box_on.errors = [_("填了投信的日期，请在上面选“写信投进意见箱”；当面提出的，请清空日期。")]
+        form.box_on.errors = [_("填了交信日期，请在上面选“写信提出”；当面提出的，请清空日期。")]
         valid = False
     if not valid:
         return _render_objection_form(notice, form), 422

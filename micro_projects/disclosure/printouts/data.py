@@ -62,7 +62,11 @@ def notice(
         **content,
         period=_build_period_data(notice_row) if has_period else None,
         object=template_blocks.objection_instructions(
-            base_url, notice_row.code, place, cycle_queries.by_id(notice_row.cycle_id).pack
+            base_url,
+            notice_row.code,
+            place,
+            cycle_queries.by_id(notice_row.cycle_id).pack,
+            by_letter=headings.describe_letter_recipient(notice_row, proved.entry.issued_at),
         )
         if has_period
         else None,

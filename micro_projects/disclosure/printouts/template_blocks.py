@@ -175,8 +175,10 @@ def _get_cell_text(cell: FormattedFact | None) -> str:
 # Objection and contact details
 
 
-def objection_instructions(base_url: str, code: str, place: Any, pack: Ruleset = _DEFAULT_RULESET) -> Data:
-    """Return the print data explaining how to object to a notice and when to expect a reply."""
+def objection_instructions(
+    base_url: str, code: str, place: Any, pack: Ruleset = _DEFAULT_RULESET, *, by_letter: str = ""
+) -> Data:
+    """Return the print data on how to object and when to expect a reply. `by_letter` replaces the objection box."""
     address = place.address or str(_("社区服务窗口"))
     channels = [
         (
@@ -185,7 +187,7 @@ def objection_instructions(base_url: str, code: str, place: Any, pack: Ruleset =
             if getattr(place, "needs_id_number", True)
             else _("%(address)s，工作人员代办。", address=address),
         ),
-        (_("写信"), _("投进社区意见箱，写明公示编号 %(code)s、姓名和电话。", code=code)),
+        (_("写信"), by_letter or _("投进社区意见箱，写明公示编号 %(code)s、姓名和电话。", code=code)),
         (_("网上"), _("打开 %(url)s，点“提出异议”。", url=readable(f"{base_url}/notices/{code}"))),
     ]
     if place.phone:

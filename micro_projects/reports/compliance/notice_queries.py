@@ -85,7 +85,9 @@ def load_notices(
                     unanswered,
                     is_summary=notice.is_summary,
                     overdue=overdue,
-                    box_checked=rules.was_box_checked(notice.letter_box_at, box_due_at, now),
+                    box_checked=rules.was_box_checked(notice.letter_box_at, box_due_at, now)
+                    if notice.has_box
+                    else None,
                     is_binding=bool(released_at or gated),
                 )
             disclosures[subject_id, kind].append(variants[key])
@@ -127,6 +129,7 @@ def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
         .add_columns(
             Notice.simplified,
             Notice.calendar_version,
+            Notice.has_box,
             Notice.letter_box_at,
             Notice.gate_unconfirmed_at,
             case((Notice.ends_at.is_not(None), Cycle.pack_json)).label("pack_json"),

@@ -220,6 +220,10 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "这一批沿用的实施细则，其公示和生效记录不在这里",
         "the notice that put these repeated rules into effect is not here",
     ),
+    "no_box_rule": (
+        "这份公示按不设意见箱计算生效时间，它所依据的实施细则不在这里",
+        "this notice assumes that there is no objection box, and the rules that say so are not here",
+    ),
     "shortened": ("延长后反而提前结束", "an extension that ends sooner"),
     "time_not_disclosed": ("没有公开“%(what)s”，不能核对", "“%(what)s” is not disclosed: not recomputable"),
     "time_wrong": (

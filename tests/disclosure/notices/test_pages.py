@@ -239,11 +239,11 @@ def test_worker_reports_posting_enters_objection_and_confirms_box(story, client)
     }
     missing = client.post(f"/notices/{code}/enter", data=form)
     assert missing.status_code == 422
-    assert "请填写信投进意见箱的日期" in missing.get_data(as_text=True)
+    assert "请填写交信日期" in missing.get_data(as_text=True)
     form |= {"box_on": "2026-03-02", "affected": "住在隔壁小区，施工影响出入"}
     story.at("2026-03-03T09:00+08:00")
     in_person = client.post(f"/notices/{code}/enter", data=form | {"channel": "counter"})
-    assert (in_person.status_code, "填了投信的日期" in in_person.text) == (422, True)
+    assert (in_person.status_code, "填了交信日期" in in_person.text) == (422, True)
     assert client.post(f"/notices/{code}/enter", data=form).status_code == 303
     assert client.post(f"/notices/{code}/letter-box").status_code == 409
     story.at("2026-03-10T09:00+08:00")

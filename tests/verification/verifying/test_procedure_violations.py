@@ -145,3 +145,20 @@ def test_only_rules_already_in_effect_may_skip_their_period(
     )
     assert ("period_skipped" in faults(ask, bench)) == is_fault
     assert ("period_skipped" in faults(ask, bench, index)) == (not allowed)
+
+
+@pytest.mark.parametrize("waived", [True, False])
+@pytest.mark.parametrize("code", [f"{CYCLE}B2-D2", f"{CYCLE}-077-E3"])
+def test_only_its_own_batchs_rules_spare_a_notice_the_box_check(ask, waived: bool, code: str) -> None:
+    bench = build_sample_log()
+    period = facts_of(bench, "notice.D3")["period"]
+    for notice, facts in (
+        (f"{CYCLE}B2-C1", {"pack": {"no_objection_box": waived}}),
+        (f"{CYCLE}B3-C1", {"pack": {"no_objection_box": not waived}}),
+        (f"{CYCLE}B2-D1", {"proposals": [{"proposal": f"{CYCLE}-077"}]}),
+        (code, {"period": period | {"gate_unconfirmed_at": period["gate_confirmed_at"]}}),
+    ):
+        bench.add(
+            f"notice.{notice[-2:]}", {"notice": notice, "period": period} | facts, f"cycle:{notice}", AT
+        )
+    assert ("time_wrong" in faults(ask, bench)) != waived

@@ -38,7 +38,7 @@ NOTICE_RULES = Group(
         ),
         RuleSpec(
             "no_objection_box",
-            N_("不设实体异议箱"),
+            N_("不设实体意见箱"),
             N_("无须开箱检查；书面异议交给公示上写明的人员。"),
             unit=YES,
         ),

@@ -11,6 +11,7 @@ from operator import itemgetter
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.disclosure.extensions.rules import no_sooner
 from micro_projects.verification.verifying import strict_json
+from micro_projects.verification.verifying.box_rule import BoxRules
 from micro_projects.verification.verifying.calendars import (
     NoZone,
     calendar_of,
@@ -34,6 +35,7 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
     """Recompute every notice period and extension, report differences and store the periods in `case.periods`."""
     calendars: dict[str, Calendar] = {}
     redacted_extensions: set[str] = set()
+    box_rules = BoxRules(case)
 
     def register_calendar(entry: Entry) -> Iterator[ReportLine]:
         """Register the working-day calendar published in a log entry, yielding a fault if its version was already
@@ -53,7 +55,8 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
             yield from _check_extension(case, entry, calendars, entry.subject in redacted_extensions)
             redacted_extensions.discard(entry.subject)
         elif "period" in strict_json.mapping(entry.facts):
-            yield from _check_posted_period(case, entry, calendars)
+            box_rules.read_notice(entry)
+            yield from _check_posted_period(case, entry, calendars, box_rules)
 
     def note_redacted(entry: Entry) -> None:
         """Note that a notice has an extension whose facts are redacted, so that its current end is unknown."""
@@ -66,7 +69,7 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _check_posted_period(
-    case: VerificationRun, entry: Entry, calendars: dict[str, Calendar]
+    case: VerificationRun, entry: Entry, calendars: dict[str, Calendar], box_rules: BoxRules
 ) -> Iterator[ReportLine]:
     """Record a notice's stated period and check it against a recomputation from the calendar."""
     published = parse_stated_period(entry)
@@ -82,6 +85,12 @@ def _check_posted_period(
         yield report_unchecked(entry.where, "no_calendar", version=published.calendar[:40])
         return
     expected = recompute_period(entry.issued_at, published.days, calendar)
+    if _claims_no_box(published):
+        is_waived = box_rules.is_waived(entry)
+        if is_waived is None:
+            yield report_unchecked(entry.where, "no_box_rule")
+        if is_waived is not False:
+            expected = replace(expected, gate_unconfirmed=expected.gate_confirmed)
     lines = [
         _compare_time(entry.where, "ends_at", published.ends, expected.ends),
         _compare_time(entry.where, "gate_confirmed_at", published.confirmed, expected.gate_confirmed),
@@ -91,6 +100,11 @@ def _check_posted_period(
     if published.provisional != expected.provisional:
         yield fault(entry.where, "provisional")
     yield Checked(1)
+
+
+def _claims_no_box(stated: Stated) -> bool:
+    """Return whether a period ends as early without a check of the objection box as with one."""
+    return stated.confirmed is not None and stated.confirmed == stated.unconfirmed
 
 
 def _check_skipped_period(case: VerificationRun, entry: Entry) -> Iterator[ReportLine]:
@@ -162,7 +176,11 @@ def _check_extension(
         )
         expected = next((candidate for candidate in alternatives if candidate.ends == ends), expected)
     confirmed = no_sooner(expected.gate_confirmed, previous.confirmed)
-    unconfirmed = no_sooner(expected.gate_unconfirmed, previous.unconfirmed)
+    unconfirmed = (
+        confirmed
+        if _claims_no_box(periods[0][1])
+        else no_sooner(expected.gate_unconfirmed, previous.unconfirmed)
+    )
     periods.append((case.place(entry), replace(updated, confirmed=confirmed, unconfirmed=unconfirmed)))
     lines = [
         _compare_time(entry.where, "ended_at", strict_json.instant(facts, "ended_at"), previous.ends),
