@@ -16,7 +16,7 @@ sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 from micro_projects import registry  # noqa: E402
 from micro_projects.db.engine import create_engine  # noqa: E402
-from micro_projects.ops import migrations  # noqa: E402
+from micro_projects.ops import migrations, schema  # noqa: E402
 
 NO_CHANGES = (
     "No migration was written: the tables, columns, indexes and triggers already match the models. "
@@ -30,7 +30,7 @@ def main(slug: str, allow_empty: bool = False) -> None:
     with tempfile.TemporaryDirectory() as folder:
         engine = create_engine(f"sqlite:///{folder}/before.sqlite3")
         if any((migrations.FOLDER / "versions").glob("[0-9]*.py")):
-            migrations.upgrade(engine)
+            migrations.upgrade(engine, schema.newest())
         with engine.connect() as connection:
             if not (allow_empty or migrations.differences(connection)):
                 sys.exit(NO_CHANGES)

@@ -24,6 +24,7 @@ from micro_projects.db.engine import configure_engine
 from micro_projects.db.triggers import TRIGGERS, Trigger
 from micro_projects.db.types import MoneyType, UtcDateTime
 from micro_projects.extensions import Base
+from micro_projects.ops import schema
 from micro_projects.paths import top
 
 FOLDER = top() / "migrations"
@@ -43,15 +44,25 @@ def upgrade(engine: Engine, to: str = "head") -> None:
     """Migrate the database up to revision `to`, holding the write lock while other servers keep serving reads.
 
     It waits only briefly for a table lock, since readers would queue behind it, and then rolls back and retries.
+    An empty database reaches "head" straight from the models; give a revision's number to replay the migrations.
     """
     configure_engine(engine)
     with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else hold_lock(engine, ACTS):
+        if to == "head" and is_empty(engine):
+            return _create_newest(engine)
         for tries_left in reversed(range(TRIES)):
             try:
                 return _upgrade(engine, to)
             except OperationalError as error:
                 if not (tries_left and isinstance(error.orig, _get_lock_timeout_error())):
                     raise
+
+
+def _create_newest(engine: Engine) -> None:
+    """Create the schema and record its revision in one transaction, so that an interruption leaves nothing."""
+    with engine.begin() as connection:
+        schema.create_from_models(connection)
+        command.stamp(config(connection), "head")
 
 
 def _upgrade(engine: Engine, to: str) -> None:

@@ -1,11 +1,12 @@
-"""Schema version checks, and direct schema creation for test databases. Real databases are migrated."""
+"""Schema version checks, and creation of the current schema in an empty database."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from sqlalchemy import inspect, text
-from sqlalchemy.engine import Engine
+from sqlalchemy.engine import Connection, Engine
+from sqlalchemy.schema import AddConstraint, CreateIndex, CreateTable
 
 from micro_projects import registry
 from micro_projects.db import sqlite
@@ -65,9 +66,39 @@ def _check_not_moved(database: str | None) -> Iterator[str]:
 
 def create_all(engine: Engine) -> None:
     """Create every table and trigger in an empty database, without migrations."""
-    registry.load_models()
-    Base.metadata.create_all(engine)
     with engine.begin() as connection:
-        for trigger in TRIGGERS.values():
-            for statement in getattr(trigger, engine.dialect.name):
-                connection.exec_driver_sql(statement)
+        create_from_models(connection)
+
+
+def create_from_models(connection: Connection) -> None:
+    """Create every table, index and trigger in the connection's transaction."""
+    registry.load_models()
+    if connection.dialect.name == "sqlite":
+        _create_sqlite_tables(connection)
+    else:
+        _create_postgresql_tables(connection)
+    for trigger in TRIGGERS.values():
+        for statement in getattr(trigger, connection.dialect.name):
+            connection.exec_driver_sql(statement)
+
+
+def _create_sqlite_tables(connection: Connection) -> None:
+    """Create the tables, with indexes by name: SQLAlchemy's order varies, and SQLite breaks ties in plans by it."""
+    for table in Base.metadata.sorted_tables:
+        connection.execute(CreateTable(table))
+        for index in sorted(table.indexes, key=lambda index: str(index.name)):
+            connection.execute(CreateIndex(index))
+
+
+def _create_postgresql_tables(connection: Connection) -> None:
+    """Create the tables, then their circular foreign keys.
+
+    `MetaData.create_all` would leave those keys out of any SQLite database that this process creates later.
+    """
+    tables = Base.metadata.sorted_tables
+    for table in tables:
+        table.create(connection)
+    for table in tables:
+        for key in table.foreign_key_constraints:
+            if key.use_alter:
+                connection.execute(AddConstraint(key, isolate_from_table=False))

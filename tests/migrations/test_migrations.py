@@ -6,14 +6,14 @@ import re
 import shutil
 
 import pytest
-from sqlalchemy import NullPool, inspect
+from sqlalchemy import NullPool, event, inspect
 
 from micro_projects.db.engine import create_engine
 from micro_projects.db.triggers import TRIGGERS
 from micro_projects.demo.filling import forget
 from micro_projects.extensions import Base
 from micro_projects.ops import migrations
-from micro_projects.ops.schema import is_newest
+from micro_projects.ops.schema import is_newest, newest
 
 pytestmark = pytest.mark.each_database
 BODIES = "SELECT tgname, prosrc FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal"
@@ -24,7 +24,7 @@ def migrate(url):
     engine = create_engine(url, poolclass=NullPool)
     forget(engine)
     assert inspect(engine).get_table_names() == []
-    migrations.upgrade(engine)
+    migrations.upgrade(engine, newest())
     engine.dispose()
 
 
@@ -53,14 +53,67 @@ def test_migrated_schema_matches_models_and_missing_trigger_is_detected(engine):
         assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
-def test_migrated_constraints_indexes_and_statistics_targets_match_models(engine, databases, database_kind):
-    model_engine = create_engine(databases.bare(database_kind), poolclass=NullPool)
-    with model_engine.begin() as connection:
-        Base.metadata.create_all(connection)
-    assert read_check_constraints(engine) == read_check_constraints(model_engine)
-    assert read_indexes(engine) == read_indexes(model_engine)
-    assert read_statistics_targets(engine) == read_statistics_targets(model_engine)
-    model_engine.dispose()
+def test_direct_creation_gives_the_same_schema_as_the_migrations(engine, databases, database_kind):
+    created = create_engine(databases.bare(database_kind), poolclass=NullPool)
+    migrations.upgrade(created)
+    assert is_newest(created)
+    with created.connect() as connection:
+        assert migrations.differences(connection) == []
+    for read in (
+        read_columns,
+        read_check_constraints,
+        read_indexes,
+        read_statistics_targets,
+        read_table_options,
+    ):
+        assert read(engine) == read(created), read.__name__
+    with engine.connect() as connection:  # a new database would lack whatever only a migration adds
+        assert migrations.triggers_in(connection) == set(TRIGGERS)
+        assert not [
+            table for table in Base.metadata.sorted_tables if connection.execute(table.select()).first()
+        ]
+
+
+def test_interrupted_creation_leaves_an_empty_database(databases, database_kind):
+    engine = create_engine(databases.bare(database_kind), poolclass=NullPool)
+
+    @event.listens_for(engine, "before_cursor_execute")
+    def interrupt_last_statement(connection, cursor, statement, *_):
+        if statement.startswith("INSERT INTO alembic_version"):
+            raise InterruptedError
+
+    with pytest.raises(InterruptedError):
+        migrations.upgrade(engine)
+    assert migrations.is_empty(engine)
+
+
+def read_columns(engine):
+    """Return each column's type and default, except defaults with which a migration only filled existing rows."""
+    declared = {
+        (table.name, column.name)
+        for table in Base.metadata.sorted_tables
+        for column in table.columns
+        if column.server_default is not None
+    }
+    return {
+        (table, column["name"]): (
+            str(column["type"]),
+            (table, column["name"]) in declared and column["default"],
+        )
+        for (_, table), columns in inspect(engine).get_multi_columns().items()
+        for column in columns
+    }
+
+
+def read_table_options(engine):
+    """Return how each table is stored, such as SQLite's WITHOUT ROWID, which hides the order of ballots."""
+    query = (
+        "SELECT name, sql LIKE '%WITHOUT ROWID%', sql LIKE '%AUTOINCREMENT%' FROM sqlite_master WHERE type = 'table'"
+        if engine.dialect.name == "sqlite"
+        else "SELECT relname, reloptions::text, relpersistence FROM pg_class WHERE relkind = 'r'"
+    )
+    with engine.connect() as connection:
+        return set(connection.exec_driver_sql(query))
 
 
 def read_indexes(engine):

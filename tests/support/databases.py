@@ -12,7 +12,6 @@ import shutil
 import sqlite3
 from collections import defaultdict
 from collections.abc import Callable
-from contextlib import closing
 from pathlib import Path
 
 from psycopg import sql
@@ -39,18 +38,6 @@ def make_tables(url: str) -> None:
     engine = create_engine(url, poolclass=NullPool)
     create_all(engine)
     engine.dispose()
-    if engine.dialect.name == "sqlite":
-        _sort_indexes(str(engine.url.database))
-
-
-def _sort_indexes(database: str) -> None:
-    """Recreate the indexes by name. SQLAlchemy's order varies between runs, and SQLite breaks ties in plans by it."""
-    with closing(sqlite3.connect(database)) as connection:
-        indexes = connection.execute(
-            "SELECT name, sql FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL ORDER BY name"
-        ).fetchall()
-        statements = "".join(f'DROP INDEX "{name}"; {definition};' for name, definition in indexes)
-        connection.executescript(f"BEGIN; {statements} COMMIT;")
 
 
 def _version(database: Path) -> bytes:
@@ -167,10 +154,6 @@ class Databases:
     def _make(self, kind: str, name: str, template: str, fill: Fill | None) -> None:
         """Build a template database: create its tables, or copy the empty template and call `fill`."""
         if template == "empty":
-            if (
-                kind == "postgres"
-            ):  # SQLite first: creating PostgreSQL tables omits deferred foreign keys from later DDL
-                self._template("sqlite", "empty", None)
             self._create(kind, name)
             make_tables(self._url(kind, name))
         else:

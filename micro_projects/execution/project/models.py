@@ -80,7 +80,7 @@ class ProjectTask(Base):
 
     __tablename__ = "project_wait"
     __table_args__ = (
-        Index("ix_project_wait_project_id_met_at", "project_id", "met_at"),
+        Index("ix_project_wait_project_id_met_at_due_at", "project_id", "met_at", "due_at"),
         Index("ix_project_wait_met_at_due_at", "met_at", "due_at"),
         Index(
             "uq_project_wait_open",
