@@ -16,6 +16,7 @@ from difflib import get_close_matches
 from importlib.util import find_spec
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from pathlib import Path
+from typing import Any
 from urllib.parse import unquote, urlsplit
 
 from micro_projects.kernel import atomic_file, shared_folder
@@ -27,6 +28,9 @@ from micro_projects.kernel.wechat_fields import parse_fields
 PREFIX = "MICRO_PROJECTS_"
 LOCALES = ("zh", "en")
 SMS_SDKS = {"aliyun": "alibabacloud_dysmsapi20170525", "tencent": "tencentcloud"}
+_DEFAULT_PORT = 8000
+_BASE_URLS = {"STORAGE_ENDPOINT", "OIDC_ISSUER", "WECOM_URL", "SMS_ENDPOINT", "WECHAT_URL", "WECHAT_AUTH_URL"}
+"""Settings to which paths are appended, so a final slash is dropped."""
 
 
 class WrongSetting(Exception):  # noqa: N818 - read by a person at start
@@ -81,9 +85,9 @@ class Settings:
     oidc_client_secret: str = ""
     """OIDC_CLIENT_SECRET: this server's client secret at the provider."""
     oidc_claim: str = "national_id"
-    """OIDC_CLAIM: the claim that holds the national ID number (default ``national_id``)."""
+    """OIDC_CLAIM: the claim that holds the national ID number."""
     oidc_scope: str = "openid profile"
-    """OIDC_SCOPE: scopes to request (default ``openid profile``)."""
+    """OIDC_SCOPE: scopes to request."""
     smtp_url: str = ""
     """SMTP_URL: outgoing mail server: ``smtp://USER:PASSWORD@HOST:587``, or ``smtps://``."""
     mail_from: str = ""
@@ -101,13 +105,13 @@ class Settings:
     wecom_robots: str = ""
     """WECOM_ROBOTS: webhook key of each community's WeCom group, for announcements: ``FT-LH=KEY FT-HL=KEY``."""
     wecom_url: str = "https://qyapi.weixin.qq.com"
-    """WECOM_URL: base URL of the WeCom API (default ``https://qyapi.weixin.qq.com``)."""
-    port: int = 8000
-    """PORT (also read without the prefix): port that `serve` listens on at 127.0.0.1 (default 8000)."""
+    """WECOM_URL: base URL of the WeCom API."""
+    port: int = _DEFAULT_PORT
+    """PORT (also read without the prefix): port that `serve` listens on at 127.0.0.1."""
     workers: int = 2
-    """WORKERS: number of web worker processes that `serve` starts (default 2)."""
+    """WORKERS: number of web worker processes that `serve` starts."""
     signer: bool = True
-    """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, run under a separate account (default 1)."""
+    """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, run under a separate account."""
     shared: str = ""
     """SHARED: directory mounted by all servers of the district, for keys, redacted content and uploads awaiting
     confirmation (default HOME).
@@ -119,20 +123,20 @@ class Settings:
     storage_secret: str = ""
     """STORAGE_SECRET: S3 secret key."""
     storage_region: str = "us-east-1"
-    """STORAGE_REGION: S3 region name (default ``us-east-1``)."""
+    """STORAGE_REGION: S3 region name."""
     listen: str = ""
     """LISTEN: an additional local IP address for `serve`, when nginx runs on another host; ``0.0.0.0`` means all."""
     smtp_allow_plaintext: bool = False
-    """SMTP_ALLOW_PLAINTEXT: ``1`` sends the SMTP password unencrypted to a server without STARTTLS (default 0)."""
+    """SMTP_ALLOW_PLAINTEXT: ``1`` sends the SMTP password unencrypted to a server without STARTTLS."""
     bank_review_above: int = 500
-    """BANK_REVIEW_ABOVE: whole yuan (default 500). Bank lines explained as not project money need a second person,
+    """BANK_REVIEW_ABOVE: whole yuan. Bank lines explained as not project money need a second person,
     and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
     api_apps: tuple[tuple[str, str], ...] = ()
     """API_APPS: the apps that residents may authorize, as ``NAME=REDIRECT_URI`` separated by commas."""
     api_rate_limit: int = 600
     """API_RATE_LIMIT: reads a minute for each caller and worker; a tenth as many writes."""
     log_format: str = "text"
-    """LOG_FORMAT: ``text`` (default) or ``json``, one object per line."""
+    """LOG_FORMAT: ``text`` or ``json``, one object per line."""
     metrics_token: str = ""
     """METRICS_TOKEN: enables ``/metrics`` for requests with ``Authorization: Bearer …``; at least 16 characters."""
     sms_provider: str = ""
@@ -166,11 +170,11 @@ class Settings:
     icp_number: str = ""
     """ICP_NUMBER: the site's ICP filing number (备案号), shown in the footer."""
     storage_addressing: str = "auto"
-    """STORAGE_ADDRESSING: ``virtual`` puts the bucket in the host name, ``path`` in the path; default ``auto``."""
+    """STORAGE_ADDRESSING: ``virtual`` puts the bucket in the host name, ``path`` in the path; ``auto`` chooses."""
     security_log_days: int = 366
     """SECURITY_LOG_DAYS: days for which the security log is kept; at least 184, which covers any six months."""
     staff_idle_minutes: int = 0
-    """STAFF_IDLE_MINUTES: staff are signed out after this long without opening a page (default 0: never)."""
+    """STAFF_IDLE_MINUTES: staff are signed out after this long without opening a page (0: never)."""
     staff_networks: tuple[IPv4Network | IPv6Network, ...] = ()
     """STAFF_NETWORKS: staff roles apply only from these networks: ``10.8.0.0/16, 192.0.2.7`` (default: anywhere)."""
     wechat_name: str = ""
@@ -235,70 +239,28 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         logging.getLogger(__name__).warning(said)
     production = read.flag("PRODUCTION")
     home = Path(read.text("HOME", "var")).resolve()
-    settings = Settings(
-        home=home,
-        shared=read.text("SHARED", ""),
-        database_url=read.text("DATABASE_URL", _in_home(home)),
-        secret_key=read.text("SECRET_KEY", ""),
-        base_url=read.address("BASE_URL", f"http://127.0.0.1:{read.port()}"),
-        clock=read.text("CLOCK", ""),
-        storage_url=read.text("STORAGE_URL", str(home / "files")),
-        storage_endpoint=read.text("STORAGE_ENDPOINT", "").rstrip("/"),
-        storage_key=read.text("STORAGE_KEY", ""),
-        storage_secret=read.text("STORAGE_SECRET", ""),
-        storage_region=read.text("STORAGE_REGION", "us-east-1"),
-        demo=read.flag("DEMO"),
-        demo_password=read.text("DEMO_PASSWORD", "micro-projects-demo"),
-        locale=read.text("LOCALE", "zh"),
-        trusted_proxies=read.number("TRUSTED_PROXIES", int(production)),
-        production=production,
-        two_step=read.flag("TWO_STEP", "1" if production else "0"),
-        oidc_issuer=read.text("OIDC_ISSUER", "").rstrip("/"),
-        oidc_client_id=read.text("OIDC_CLIENT_ID", ""),
-        oidc_client_secret=read.text("OIDC_CLIENT_SECRET", ""),
-        oidc_claim=read.text("OIDC_CLAIM", "national_id"),
-        oidc_scope=read.text("OIDC_SCOPE", "openid profile"),
-        smtp_url=read.text("SMTP_URL", ""),
-        smtp_allow_plaintext=read.flag("SMTP_ALLOW_PLAINTEXT"),
-        mail_from=read.text("MAIL_FROM", ""),
-        sms_url=read.text("SMS_URL", ""),
-        sms_token=read.text("SMS_TOKEN", ""),
-        wecom_corp=read.text("WECOM_CORP", ""),
-        wecom_agent=read.text("WECOM_AGENT", ""),
-        wecom_secret=read.text("WECOM_SECRET", ""),
-        wecom_robots=read.text("WECOM_ROBOTS", ""),
-        wecom_url=read.text("WECOM_URL", "https://qyapi.weixin.qq.com").rstrip("/"),
-        sms_provider=read.text("SMS_PROVIDER", ""),
-        sms_key=read.text("SMS_KEY", ""),
-        sms_secret=read.text("SMS_SECRET", ""),
-        sms_sign=read.text("SMS_SIGN", ""),
-        sms_templates=read.text("SMS_TEMPLATES", ""),
-        sms_app=read.text("SMS_APP", ""),
-        sms_region=read.text("SMS_REGION", "ap-guangzhou"),
-        sms_endpoint=read.text("SMS_ENDPOINT", "").rstrip("/"),
-        wechat_app=read.text("WECHAT_APP", ""),
-        wechat_secret=read.text("WECHAT_SECRET", ""),
-        wechat_template=read.text("WECHAT_TEMPLATE", ""),
-        wechat_fields=read.text("WECHAT_FIELDS", ""),
-        wechat_name=read.text("WECHAT_NAME", ""),
-        wechat_follow_url=read.text("WECHAT_FOLLOW_URL", ""),
-        wechat_url=read.text("WECHAT_URL", "https://api.weixin.qq.com").rstrip("/"),
-        wechat_auth_url=read.text("WECHAT_AUTH_URL", "https://open.weixin.qq.com").rstrip("/"),
-        icp_number=read.text("ICP_NUMBER", ""),
-        storage_addressing=read.text("STORAGE_ADDRESSING", "auto"),
-        port=read.port(),
-        listen=read.text("LISTEN", ""),
-        workers=read.number("WORKERS", 2),
-        signer=read.flag("SIGNER", "1"),
-        api_apps=_parse_apps(read.text("API_APPS", "")),
-        api_rate_limit=read.number("API_RATE_LIMIT", 600),
-        log_format=read.text("LOG_FORMAT", "text"),
-        metrics_token=read.text("METRICS_TOKEN", ""),
-        bank_review_above=read.number("BANK_REVIEW_ABOVE", 500),
-        security_log_days=read.number("SECURITY_LOG_DAYS", 366),
-        staff_idle_minutes=read.number("STAFF_IDLE_MINUTES", 0),
-        staff_networks=read.networks("STAFF_NETWORKS"),
-    )
+    port = read.port()
+    values: dict[str, Any] = {
+        "home": home,
+        "database_url": read.text("DATABASE_URL", _in_home(home)),
+        "secret_key": read.text("SECRET_KEY", ""),
+        "base_url": read.address("BASE_URL", f"http://127.0.0.1:{port}"),
+        "clock": read.text("CLOCK", ""),
+        "storage_url": read.text("STORAGE_URL", str(home / "files")),
+        "demo": read.flag("DEMO"),
+        "demo_password": read.text("DEMO_PASSWORD", "micro-projects-demo"),
+        "locale": read.text("LOCALE", "zh"),
+        "trusted_proxies": read.number("TRUSTED_PROXIES", int(production)),
+        "production": production,
+        "two_step": read.flag("TWO_STEP", production),
+        "port": port,
+        "api_apps": _parse_apps(read.text("API_APPS", "")),
+        "staff_networks": read.networks("STAFF_NETWORKS"),
+    }
+    for field in fields(Settings):
+        if field.name not in values:
+            values[field.name] = read.value(field.name.upper(), field.default)
+    settings = Settings(**values)
     _check(settings)
     return settings if settings.secret_key else _with_kept_secret(settings)
 
@@ -582,13 +544,22 @@ class _Reader:
     def __init__(self, env: Mapping[str, str]) -> None:
         self.env = env
 
+    def value(self, name: str, default: object) -> bool | int | str:
+        """Return a setting as the type of its default."""
+        if isinstance(default, bool):
+            return self.flag(name, default)
+        if isinstance(default, int):
+            return self.number(name, default)
+        text = self.text(name, str(default))
+        return text.rstrip("/") if name in _BASE_URLS else text
+
     def text(self, name: str, default: str) -> str:
         """Return the setting `name`, or `default` if it is unset or blank."""
         return self.env.get(PREFIX + name, "").strip() or default
 
-    def flag(self, name: str, default: str = "0") -> bool:
+    def flag(self, name: str, default: bool = False) -> bool:
         """Return a 0/1 setting as a boolean. Raises `WrongSetting` for any other value."""
-        value = self.text(name, default)
+        value = self.text(name, str(int(default)))
         if value not in ("0", "1"):
             raise WrongSetting(f"{PREFIX}{name} is {value!r}; give 0 or 1")
         return value == "1"
@@ -618,8 +589,8 @@ class _Reader:
             raise WrongSetting(f"{PREFIX}{name} is {value!r}, which holds no domain name") from None
 
     def port(self) -> int:
-        """Return MICRO_PROJECTS_PORT, else PORT, else 8000. Raises `WrongSetting` if it is invalid."""
-        value = self.text("PORT", self.env.get("PORT", "").strip() or "8000")
+        """Return MICRO_PROJECTS_PORT, else PORT, else the default. Raises `WrongSetting` if it is invalid."""
+        value = self.text("PORT", self.env.get("PORT", "").strip() or str(_DEFAULT_PORT))
         if not value.isdigit() or not 0 < int(value) < 65536:
             raise WrongSetting(f"PORT is {value!r}; give a number from 1 to 65535")
         return int(value)
