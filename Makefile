@@ -21,19 +21,23 @@ WORKERS ?= 2
 PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadgroup --no-loadscope-reorder
 CODE = micro_projects config.py $(wildcard wsgi.py)
 
-.PHONY: setup setup-test run test test-integration test-all test-pages check docs tour bench offline-bundle lock audit clean
+.PHONY: setup setup-fast setup-test run test test-integration test-all test-pages check docs tour bench offline-bundle lock audit clean
 .DEFAULT_GOAL = run
 
 setup:
 	@$(PYTHON) scripts/environment.py run
 
-setup-test:
+setup-fast:
 	@$(PYTHON) scripts/environment.py test
+
+# Everything for both test tiers, the checks and the benchmarks.
+setup-test:
+	@$(PYTHON) scripts/environment.py dev
 
 run: setup
 	@MICRO_PROJECTS_DEMO=1 exec $(BIN)/micro-projects serve
 
-test: setup-test
+test: setup-fast
 	@$(PYTEST) --tier fast $(TESTS)
 
 # These two need a browser, PostgreSQL and more: see scripts/system_packages.sh.

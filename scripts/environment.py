@@ -1,12 +1,14 @@
-"""Create .venv from a hash-locked requirements file: ``python3 scripts/environment.py run|test|docs``.
+"""Create .venv from a hash-locked requirements file: ``python3 scripts/environment.py run|test|docs|dev``.
 
 A stamp keyed on the lock file, interpreter and folder skips repeated installs. Packages come from pip's configured
-index.
+index, through uv if that is installed.
 """
 
 from __future__ import annotations
 
 import hashlib
+import os
+import re
 import shutil
 import subprocess
 import sys
@@ -16,6 +18,9 @@ ROOT = Path(__file__).resolve().parent.parent
 VENV = ROOT / ".venv"
 PYTHON = VENV / "bin" / "python"
 SYSTEM = Path("/usr/bin/python3")
+INCLUDED = {"run": [], "test": ["run"], "docs": [], "dev": ["run", "test"]}
+"""The other lock files that each one contains."""
+NO_VENV = "This Python cannot make a virtual environment. On Debian: apt-get install python3-venv"
 WRAPPER = """#!/bin/sh
 # Made by scripts/environment.py. Runs the command line from wherever it is called.
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)
@@ -27,36 +32,64 @@ def main(which: str) -> None:
     """Install the requirements file `which` into .venv unless its stamp is current."""
     if sys.version_info < (3, 11):  # noqa: UP036 - this is where a machine learns it
         sys.exit(f"Python 3.11 or newer is needed; python3 is {sys.version.split()[0]}.")
+    if sys.platform == "win32":
+        sys.exit("Windows is not supported: use WSL or the container image (docs/admin/install.md).")
+    import fcntl  # Windows lacks it
+
+    with Path(__file__).open("rb") as script:
+        fcntl.flock(script, fcntl.LOCK_EX)  # targets that run side by side install in turn
+        interpreter = _interpreter()
+        stamp = VENV / f".stamp-{which}"
+        if not (stamp.exists() and stamp.read_text(encoding="utf-8") == _compute_stamp(which, interpreter)):
+            _make_venv(interpreter)
+            _install(ROOT / "requirements" / f"{which}.txt")
+            _write_wrapper()
+            for name in (which, *INCLUDED[which]):
+                (VENV / f".stamp-{name}").write_text(_compute_stamp(name, interpreter), encoding="utf-8")
+        elif not (VENV / "bin" / "micro-projects").exists():
+            _write_wrapper()
+
+
+def _compute_stamp(which: str, interpreter: Path) -> str:
+    """Return a hash of everything whose change calls for installing again."""
     lock = ROOT / "requirements" / f"{which}.txt"
-    interpreter = _interpreter()
-    key = hashlib.sha256(lock.read_bytes() + f"{interpreter}{sys.version}{ROOT}".encode()).hexdigest()
-    stamp = VENV / f".stamp-{which}"
-    if not (stamp.exists() and stamp.read_text(encoding="utf-8") == key):
-        _make_venv(interpreter)
-        print(f"Installing {lock.relative_to(ROOT)} into .venv …", flush=True)
-        pip = [PYTHON, "-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-input"]
-        pip += [
-            "--no-deps",
-            "--no-compile",
-        ]  # the lock lists all dependencies; modules compile on first import
-        if subprocess.run([*pip, "--require-hashes", "-r", lock], check=False).returncode:
-            sys.exit(f"{lock.name} could not be installed; what pip said is above. Nothing else was changed.")
-        _write_wrapper()
-        stamp.write_text(key, encoding="utf-8")
-    elif not (VENV / "bin" / "micro-projects").exists():
-        _write_wrapper()
+    return hashlib.sha256(lock.read_bytes() + f"{interpreter}{sys.version}{ROOT}".encode()).hexdigest()
+
+
+def _install(lock: Path) -> None:
+    """Install exactly what `lock` lists: with uv if it is installed and succeeds, otherwise with pip."""
+    print(f"Installing {lock.relative_to(ROOT)} into .venv …", flush=True)
+    locked = ["--no-deps", "--require-hashes", "-r", lock]
+    if uv := shutil.which("uv"):
+        command = [uv, "pip", "install", "--quiet", "--python", PYTHON, *locked]
+        if not subprocess.run(command, env={**_read_pip_index(), **os.environ}, check=False).returncode:
+            return
+        print("uv failed; trying pip …", flush=True)
+    add_pip = [PYTHON, "-m", "ensurepip", "--default-pip"]
+    if not _version(PYTHON, "pip") and subprocess.run(add_pip, stdout=subprocess.DEVNULL).returncode:
+        sys.exit(NO_VENV)
+    pip = [PYTHON, "-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-input", "--no-compile"]
+    if subprocess.run([*pip, *locked], check=False).returncode:
+        sys.exit(f"{lock.name} could not be installed; what pip said is above. Nothing else was changed.")
+
+
+def _read_pip_index() -> dict[str, str]:
+    """Return pip's mirror, if it has one, as a variable for uv, which does not read pip's configuration."""
+    listing = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True)
+    urls = dict(re.findall(r"^(\w+)\.index-url='(.+)'$", listing.stdout, re.MULTILINE))
+    url = os.environ.get("PIP_INDEX_URL") or urls.get("install") or urls.get("global")
+    return {"UV_INDEX_URL": url} if url else {}
 
 
 def _make_venv(interpreter: Path) -> None:
-    """Create .venv with `interpreter`, unless a working one of the same version exists."""
-    if PYTHON.exists() and _version(PYTHON, "pip") == _version(interpreter, "venv"):
+    """Create .venv with `interpreter`, unless a working one of the same version exists. uv needs no pip in it."""
+    if PYTHON.exists() and _version(PYTHON, "venv") == _version(interpreter, "venv"):
         return
     print("Making .venv …", flush=True)
     shutil.rmtree(VENV, ignore_errors=True)
-    result = subprocess.run([interpreter, "-m", "venv", VENV], check=False)
-    if result.returncode:
+    if subprocess.run([interpreter, "-m", "venv", "--without-pip", VENV], check=False).returncode:
         shutil.rmtree(VENV, ignore_errors=True)
-        sys.exit("This Python cannot make a virtual environment. On Debian: apt-get install python3-venv")
+        sys.exit(NO_VENV)
 
 
 def _interpreter() -> Path:
@@ -84,6 +117,6 @@ def _write_wrapper() -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2 or sys.argv[1] not in ("run", "test", "docs"):
-        sys.exit(f"{sys.argv[0]} run|test|docs")
+    if len(sys.argv) != 2 or sys.argv[1] not in INCLUDED:
+        sys.exit(f"{sys.argv[0]} {'|'.join(INCLUDED)}")
     main(sys.argv[1])

@@ -8,5 +8,6 @@ lock() {
         --no-emit-index-url --no-header --no-annotate --no-strip-extras "$@"
 }
 lock run.in -o run.txt "$@"
-lock test.in -c run.txt -o test.txt "$@"
-lock docs.in -c test.txt -o docs.txt "$@"
+lock dev.in -c run.txt -o dev.txt "$@"
+lock test.in -c dev.txt -o test.txt "$@"
+lock docs.in -c dev.txt -o docs.txt "$@"

@@ -25,10 +25,16 @@ def test_wheel_ranges_allow_locked_versions_and_later_patches():
 
 
 def test_no_discontinued_package_is_locked():
-    assert not {"pi-heif"} & {name for name, _ in read_lock("test.txt")}
+    assert not {"pi-heif"} & {name for name, _ in read_lock("dev.txt")}
 
 
 def test_docs_and_test_lock_files_pin_same_versions():
-    tested, documentation = read_lock("test.txt"), read_lock("docs.txt")
+    tested, documentation = read_lock("dev.txt"), read_lock("docs.txt")
     names = {name for name, _ in tested}
     assert {pin for pin in documentation if pin[0] in names} <= set(tested)
+
+
+def test_fast_tier_needs_no_solver_browser_driver_or_provider_sdk():
+    fast = read_lock("test.txt")
+    assert set(fast) < set(read_lock("dev.txt"))
+    assert not [name for name, _ in fast if re.search("gurobi|pulp|playwright|alibaba|tencent", name)]

@@ -9,11 +9,12 @@ from support.code import ROOT, files, tracked
 DECISIONS = ROOT / "docs" / "decisions"
 
 
-@pytest.mark.parametrize("name", ["run", "test"])
-def test_every_dependency_is_documented(name: str) -> None:
-    wanted = re.findall(r"^[a-z0-9][a-z0-9-]*", (ROOT / "requirements" / f"{name}.in").read_text(), re.M)
+@pytest.mark.parametrize(("names", "heading"), [(["run"], 1), (["test", "dev"], 2)])
+def test_every_dependency_is_documented(names: list[str], heading: int) -> None:
+    listed = "".join((ROOT / "requirements" / f"{name}.in").read_text() for name in names)
+    wanted = re.findall(r"^[a-z0-9][a-z0-9-]*", listed, re.M)
     page = (DECISIONS / "dependencies.md").read_text()
-    section = page.split("\n## ")[1 if name == "run" else 2]
+    section = page.split("\n## ")[heading]
     lines = [row for row in re.findall(r"^\| ([a-z0-9-]+) \|", section, re.M) if row != "package"]
     assert sorted(lines) == sorted(wanted)
 

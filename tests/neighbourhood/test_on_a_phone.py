@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from playwright.sync_api import Page
 
 from builders.pictures import picture
@@ -11,6 +12,8 @@ from builders.service_requests import ServiceRequestScenario
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import queries
 from support import axe
+
+pytestmark = pytest.mark.browser
 
 
 def test_anonymous_report_tracking_and_confirmation_are_accessible_on_phone(

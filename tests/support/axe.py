@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from axe_playwright_python.base import AXE_SCRIPT
-
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 
 def violations(page: Page) -> list[str]:
     """Return a line for each violated axe rule, with its first offending elements."""
+    from axe_playwright_python.base import AXE_SCRIPT  # not installed for the fast tier
+
     if not page.evaluate("'axe' in window"):
         page.evaluate(f"{AXE_SCRIPT};0")
     found = page.evaluate("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")

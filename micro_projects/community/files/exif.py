@@ -34,8 +34,9 @@ def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
     invalid.
     """
     timestamp, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
-    with suppress(ValueError):
-        return datetime.strptime(timestamp + offset, "%Y:%m:%d %H:%M:%S%z")
+    if offset:  # since Python 3.15, %z also matches nothing, and the time then has no zone
+        with suppress(ValueError):
+            return datetime.strptime(timestamp + offset, "%Y:%m:%d %H:%M:%S%z")
     with suppress(ValueError):
         return datetime.strptime(timestamp, "%Y:%m:%d %H:%M:%S").replace(tzinfo=ZONE)
     return None  # for example, a clock that was never set

@@ -16,7 +16,7 @@ from support.providers import SECRET, TEMPLATE_IDS
 
 PHONE, NOW = "13800138000", datetime(2026, 3, 2, 9, tzinfo=ZONE)
 MESSAGE = Message("k", "通知", "012345", "code", {"code": "012345"}, "012345" * 5, "/x", "2026-03-02 09:00")
-CLOUDS = ["aliyun", "tencent"]
+CLOUDS = [pytest.param(name, marks=pytest.mark.integration) for name in ("aliyun", "tencent")]  # need SDKs
 each_provider = pytest.mark.parametrize("name", ["gateway", *CLOUDS, "wechat", "wecom", "robot"])
 DEADLINE, START = {"instant": "2026-12-31T00:00+08:00"}, {"moment": "2026-03-09T11:30+00:00"}
 
@@ -169,6 +169,7 @@ def test_the_manual_gives_the_templates_word_for_word():
         ({"STORAGE_ADDRESSING": "host"}, "STORAGE_ADDRESSING"),
     ],
 )
+@pytest.mark.integration
 def test_incomplete_settings_stop_startup(change, named):
     valid = {"SMS_PROVIDER": "aliyun", "SMS_KEY": "k", "SMS_SECRET": "s", "SMS_SIGN": "签名"}
     valid["SMS_TEMPLATES"] = "code=SMS_1 activation=SMS_2 news=SMS_3"

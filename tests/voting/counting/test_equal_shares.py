@@ -57,6 +57,7 @@ def by_pabutools(data: RoundData) -> list[str]:
 
 
 @pytest.mark.parametrize("many_ties", [False, True])
+@pytest.mark.integration
 def test_winners_and_order_match_pabutools(many_ties: bool) -> None:
     for seed in range(1000, 1300):
         data, _, _ = chance_round(seed, many_ties=many_ties)
@@ -65,6 +66,7 @@ def test_winners_and_order_match_pabutools(many_ties: bool) -> None:
 
 @pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
+@pytest.mark.integration
 def test_winners_of_published_rounds_match_pabutools(path: Path) -> None:
     data = read(path.read_bytes()).data()
     if data.form == "points":  # a supporter gave more than 0 points
