@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from micro_projects.db import user_text
+from micro_projects.db.session import db
 from micro_projects.kernel.state_machine import Machine
 
 
@@ -23,9 +24,6 @@ TRIGGERS: dict[str, Trigger] = {}
 MACHINES: dict[str, Machine] = {}
 """The state machine of each table that has a state column, by table name."""
 
-_FREEZING = ("_no_update", "_fixed", "_frozen", "_closed", "_once", "_kept", "_sealed")
-"""Name endings of the triggers that keep a row as it is. They let a mask through (`disclosure.masks`)."""
-
 
 def add_check_trigger(
     name: str, table: str, *, when: str, sqlite_if: str, postgres_if: str | None = None, columns: str = ""
@@ -33,10 +31,12 @@ def add_check_trigger(
     """Register a trigger that rejects `when` (``UPDATE``, ``DELETE`` or ``INSERT``) on `table` if the condition on
     NEW/OLD is true.
     """
-    if when == "UPDATE" and name.endswith(_FREEZING) and user_text.list_columns(table):
-        unless_masking = f"AND NOT ({_build_masking_sql(table)})"
-        postgres_if = f"({postgres_if or sqlite_if}) {unless_masking}"
-        sqlite_if = f"({sqlite_if}) {unless_masking}"
+    masked = set(user_text.list_columns(table))
+    if when == "UPDATE" and masked and (not columns or masked & set(columns.split(", "))):
+        postgres_if = (
+            f"({postgres_if or sqlite_if}) AND NOT {_build_masking_sql(table, 'IS NOT DISTINCT FROM')}"
+        )
+        sqlite_if = f"({sqlite_if}) AND NOT {_build_masking_sql(table, 'IS')}"
     column_clause = f" OF {columns}" if columns else ""
     message = f"{name} refused"
     returned = "OLD" if when == "DELETE" else "NEW"
@@ -50,13 +50,26 @@ def add_check_trigger(
     )
 
 
-def _build_masking_sql(table: str) -> str:
-    """Return trigger SQL that is true for the UPDATE with which a mask takes out or puts back a user's text."""
-    changes = " OR ".join(
-        f'(mt.column_name = \'{column}\' AND NEW."{column}" <> OLD."{column}")'
-        for column in user_text.list_columns(table)
-    )
-    return f"EXISTS (SELECT 1 FROM masked_text mt WHERE mt.is_changing AND mt.table_name = '{table}' AND ({changes}))"  # noqa: S608 # nosec B608 - ours
+def _build_masking_sql(table: str, equals: str) -> str:
+    """Return trigger SQL that is true if an UPDATE does just what a `masked_text` row announces.
+
+    That is one column of one row, from one value to another. `equals` is the dialect's null-safe comparison.
+    """
+    masked = user_text.list_columns(table)
+    others = sorted(set(db.metadata.tables[table].c.keys()) - set(masked))
+    new, old = (", ".join(f'{row}."{name}"' for name in others) for row in ("NEW", "OLD"))
+    conditions = [
+        f"mt.is_changing AND mt.table_name = '{table}'",
+        f"mt.row_key = {user_text.build_row_key_sql(table, 'OLD')}",
+        f"({new}) {equals} ({old})",
+        *(
+            f"CASE mt.column_name WHEN '{name}' "
+            f'THEN OLD."{name}" = mt.shown AND NEW."{name}" = mt.next_shown '
+            f'ELSE NEW."{name}" {equals} OLD."{name}" END'
+            for name in masked
+        ),
+    ]
+    return f"EXISTS (SELECT 1 FROM masked_text mt WHERE {' AND '.join(conditions)})"  # noqa: S608 # nosec B608 - ours
 
 
 def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres_when: str) -> None:

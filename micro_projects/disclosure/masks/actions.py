@@ -125,13 +125,13 @@ def _mask_cell(mask: Mask, cell: Cell, shown: str, phrases: Collection[str]) -> 
     if found and all(layer.mask_id != mask.id for layer in layers):
         if not layers:  # any that exist are from before the row was rewritten
             db.session.execute(delete(MaskedText).filter_by(**cell._asdict()))
-        layer = _add_layer(mask, cell, original, found)
+        layer = _add_layer(mask, cell, original, found, shown)
         _show_layers(cell, [*layers, layer], layer)
 
 
-def _add_layer(mask: Mask, cell: Cell, original: str, phrases: list[str]) -> MaskedText:
+def _add_layer(mask: Mask, cell: Cell, original: str, phrases: list[str], shown: str) -> MaskedText:
     encoded = json.dumps(phrases, ensure_ascii=False)
-    layer = MaskedText(mask_id=mask.id, **cell._asdict(), original=original, phrases=encoded, shown="")
+    layer = MaskedText(mask_id=mask.id, **cell._asdict(), original=original, phrases=encoded, shown=shown)
     db.session.add(layer)
     return layer
 
@@ -150,12 +150,15 @@ def _show_layers(cell: Cell, layers: Sequence[MaskedText], changed: MaskedText) 
     }
     for phrase in sorted(masks, key=len, reverse=True):  # one mask's phrase may contain another's
         shown = _replace(cell, shown, [phrase], masks[phrase])
-    for layer in layers:
-        layer.shown = shown
+    changed.next_shown = shown
     changed.is_changing = True
     db.session.flush()
     cell.write(shown)
+    for layer in (*layers, changed):
+        layer.shown = shown
+    changed.next_shown = None
     changed.is_changing = False
+    db.session.flush()
 
 
 def _restore_text(mask: Mask) -> None:
@@ -183,7 +186,8 @@ def _fill_later_copies(mask: Mask) -> None:
             continue
         for cell, shown in copies.read_copies(rows, [mask.placeholder]).items():
             if (filled := cell.rewrite(shown, fill)) != shown and not queries.list_layers(cell, shown):
-                layer = _add_layer(mask, cell, filled, [])
+                db.session.execute(delete(MaskedText).filter_by(**cell._asdict()))
+                layer = _add_layer(mask, cell, filled, [], shown)
                 _show_layers(cell, [], layer)
                 db.session.delete(layer)
 

@@ -1,11 +1,15 @@
 """Tables for masks and the text that they keep aside."""
 
+from collections.abc import Callable
 from datetime import datetime
 
-from sqlalchemy import ForeignKey, Index, UniqueConstraint
+from sqlalchemy import BigInteger, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db import user_text
 from micro_projects.db.indexes import index_not_null, index_where
+from micro_projects.db.triggers import add_check_trigger
+from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.extensions import Base
 
 
@@ -33,6 +37,10 @@ class Mask(Base):
     """Space-separated tokens of the files that it seals."""
     pending_ground: Mapped[str | None]
     """The ground for hiding, while an officer has yet to request the redaction of the signed copies."""
+    due_at: Mapped[datetime | None]
+    """The deadline for that request."""
+    is_linked: Mapped[bool | None]
+    """Whether its copies in the log are recorded as `MaskedPassage`. Release 1.2.0 did not record them."""
 
 
 class MaskedText(Base):
@@ -56,3 +64,102 @@ class MaskedText(Base):
     """What was left in the row. If the row says something else, it has been rewritten since."""
     is_changing: Mapped[bool] = mapped_column(default=False)
     """Set only around the UPDATE of the row, which the table's triggers then allow (`db.triggers`)."""
+    next_shown: Mapped[str | None]
+    """The only value that this UPDATE may write."""
+
+
+class MaskedPassage(Base):
+    """Says that a part of a log entry quotes a mask's record."""
+
+    __tablename__ = "masked_passage"
+    __table_args__ = (
+        ForeignKeyConstraint(["log_id", "index"], ["log_entry.log_id", "log_entry.index"]),
+        Index("ix_masked_passage_entry", "log_id", "index"),
+    )
+
+    mask_id: Mapped[int] = mapped_column(ForeignKey("mask.id"), primary_key=True)
+    log_id: Mapped[int] = mapped_column(primary_key=True)
+    index: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str] = mapped_column(primary_key=True)
+    phrases: Mapped[str]
+    """JSON: the texts that it quotes."""
+
+
+class ShownPart(Base):
+    """What is rendered instead of a masked or replaced part of a log entry. It is derived, and never signed."""
+
+    __tablename__ = "shown_part"
+    __table_args__ = (ForeignKeyConstraint(["log_id", "index"], ["log_entry.log_id", "log_entry.index"]),)
+
+    log_id: Mapped[int] = mapped_column(primary_key=True)
+    index: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str] = mapped_column(primary_key=True)
+    body: Mapped[bytes]
+    checksum: Mapped[int] = mapped_column(BigInteger)
+    """Caches compare the sum of these."""
+
+
+def _build_is_masked_sql(value: str) -> str:
+    """Return the SQL condition that `value` is `NEW.original`, with nothing but placeholders for what it lacks.
+
+    JSON need only have a placeholder: it is serialised anew, and can be too long for a pattern.
+    """
+    wildcard = "'%'"
+    pattern = f"replace(replace(replace({value}, '!', '!!'), {wildcard}, '!' || {wildcard}), '_', '!_')"
+    stripped = value
+    for placeholder in PLACEHOLDERS:
+        pattern = f"replace({pattern}, '{placeholder}', {wildcard})"
+        stripped = f"replace({stripped}, '{placeholder}', '')"
+    return (
+        f"(CASE WHEN {stripped} = {value} THEN {value} = NEW.original "
+        "WHEN substr(NEW.original, 1, 1) IN ('{', '[') THEN TRUE "
+        f"ELSE NEW.original LIKE {pattern} ESCAPE '!' END)"
+    )
+
+
+def _build_sibling_sql(layer: str, condition: str) -> str:
+    return (
+        f"EXISTS (SELECT 1 FROM masked_text o WHERE o.table_name = {layer}.table_name "  # noqa: S608 # nosec B608 - ours
+        f"AND o.row_key = {layer}.row_key AND o.column_name = {layer}.column_name AND {condition})"
+    )
+
+
+def _add_layer_trigger(name: str, when: str, build_condition: Callable[[str], str]) -> None:
+    """Register a trigger whose condition reads the cell that the row is about."""
+    layer = "OLD" if when == "DELETE" else "NEW"
+    sqlite_if, postgres_if = (
+        build_condition(f"COALESCE({user_text.build_cell_sql(layer, dialect)}, '')")
+        for dialect in ("sqlite", "postgresql")
+    )
+    postgres_if = postgres_if.replace("'%'", "chr(37)")  # the driver takes a percent sign for a parameter
+    add_check_trigger(name, "masked_text", when=when, sqlite_if=sqlite_if, postgres_if=postgres_if)
+
+
+_INVENTS_TEXT = f"(NEW.next_shown IS NOT NULL AND NOT {_build_is_masked_sql('NEW.next_shown')})"
+_FIXED = ("id", "mask_id", "table_name", "row_key", "column_name", "original", "phrases")
+
+# An original is what its row said, never changes, and stays until the row has it back.
+_add_layer_trigger(
+    "masked_text_genuine",
+    "INSERT",
+    lambda cell: (
+        f"NEW.shown <> {cell} OR NOT {_build_is_masked_sql('NEW.shown')} OR {_INVENTS_TEXT} OR "
+        + _build_sibling_sql("NEW", "o.original <> NEW.original")
+    ),
+)
+_add_layer_trigger(
+    "masked_text_fixed",
+    "UPDATE",
+    lambda cell: " OR ".join(
+        [*(f"NEW.{name} <> OLD.{name}" for name in _FIXED), _INVENTS_TEXT, f"NEW.shown <> {cell}"]
+    ),
+)
+_add_layer_trigger(
+    "masked_text_needed",
+    "DELETE",
+    lambda cell: (
+        f"OLD.next_shown IS NOT NULL OR (OLD.shown <> OLD.original AND OLD.shown = {cell} AND NOT "
+        + _build_sibling_sql("OLD", "o.id <> OLD.id AND o.shown = OLD.shown")
+        + ")"
+    ),
+)

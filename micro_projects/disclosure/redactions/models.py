@@ -64,6 +64,9 @@ class Redaction(HasState, Base):
     """Space-separated tokens of the public photos and documents that it covers."""
     cause: Mapped[str | None] = mapped_column(index=True)
     """Shared by the requests for copies of one text, which are confirmed or declined together."""
+    replacement_log_id: Mapped[int | None]
+    replacement_index: Mapped[int | None]
+    """The entry that publishes the parts again without the passage."""
 
     @property
     def group(self) -> tuple[object, ...]:
