@@ -60,8 +60,9 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = completion_labels.AT | {
         "gone": N_("抽到时已离开名册、跳过的签号"),
         "number": N_("第几次评价"),
     },
+    "evaluation.invited": {"number": N_("第几次评价")},
     "notice.E5": {
-        "asked": N_("抽签请了几人"),
+        "asked": N_("邀请人数"),
         "number": N_("第几次评价"),
         "open_findings": N_("还没有了结的发现事项"),
         "satisfaction": N_("平均满意度（满分5分）"),

@@ -200,7 +200,7 @@ add_check_trigger(
         "JOIN money_freeze f ON f.owner_id IN (s.id, s.cycle_id) "
         "WHERE r.id = NEW.payment_id AND f.state IN ('frozen', 'thaw_asked')) "
         "OR NOT EXISTS (SELECT 1 FROM payee_account a JOIN contractor c ON c.id = a.contractor_id "
-        "JOIN payment_request r ON r.invoice_issuer = c.credit_code "
+        "JOIN payment_request r ON COALESCE(r.direct_payee, r.invoice_issuer) = c.credit_code "
         "WHERE a.id = NEW.account_id AND a.state = 'confirmed' AND r.id = NEW.payment_id))"
     ),
 )

@@ -19,6 +19,8 @@ from micro_projects.execution.bank.step_rows import (
     UnsentRow,
 )
 from micro_projects.execution.funds.step_people import Assigner, is_wanted
+from micro_projects.execution.next_steps.queries import load_relations
+from micro_projects.execution.project.interest_queries import RECUSED
 from micro_projects.execution.sending.rules import STATES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
@@ -138,6 +140,7 @@ def _list_payee_steps(
     """Yield one step for each contractor and community: to enter its account, or to check it."""
     scope = assigner.scope
     waiting = {(row.contractor_id, row.code): row for row in unpayable}
+    recused = _find_recused_by_seller(payees)
     ranked = sorted(
         payees, key=lambda row: ((row.contractor_id, row.code) in waiting, row.is_current, row.code)
     )
@@ -148,7 +151,11 @@ def _list_payee_steps(
             page = Link("bank.check_account", {"credit_code": row.credit_code})
             step = replace(step, name="bank.check_account", what=CHECK, page=page)
             yield assigner.assign(
-                step, step.name, excluding=[row.entered_by], untied_from=row.contractor_id, signs=True
+                step,
+                step.name,
+                excluding=[row.entered_by, *recused[row.contractor_id]],
+                untied_from=row.contractor_id,
+                signs=True,
             )
             continue
         step = _assign_account_entry(assigner, replace(step, optional=payment is None), row)
@@ -160,6 +167,16 @@ def _list_payee_steps(
             )
         elif row.is_current:
             yield step
+
+
+def _find_recused_by_seller(payees: Sequence[PayeeRow]) -> dict[int, set[int]]:
+    """Return who is recused from the projects that pay each seller."""
+    sellers = [row for row in payees if row.kind == "seller"]
+    relations = load_relations([row.project_id for row in sellers])
+    recused: dict[int, set[int]] = defaultdict(set)
+    for row in sellers:
+        recused[row.contractor_id].update(*(relations[row.project_id][reason] for reason in RECUSED))
+    return recused
 
 
 def _assign_account_entry(assigner: Assigner, step: NextStep, row: PayeeRow) -> NextStep:

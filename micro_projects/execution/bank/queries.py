@@ -32,7 +32,7 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import refund_queries
@@ -239,7 +239,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
         .join(debit, (debit.id == Posting.debit_id) & (debit.kind == "paid"))
         .join(Project, Project.id == PaymentRequest.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .outerjoin(account, (account.contractor_id == Contractor.id) & usable(account, Contractor.name))
         .where(PaymentRequest.id.in_(unordered_ids.correlate(None)), released, ~reversed_, ~SHOWN)
         .where(~sending_queries.is_sent_by_hand())

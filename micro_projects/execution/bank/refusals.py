@@ -186,3 +186,9 @@ REJECTION_NEEDS_REASON = Refusal(
     "bank_rejection_needs_reason", N_("退回说明要写理由。"), N_("请填写退回理由，再按“退回财务”。"), 422
 )
 NO_LINES_TO_REVIEW = Refusal("no_lines_to_review", N_("没有选要复核的流水。"), N_("请至少勾选一笔。"), 422)
+CALLED_CLAIMANT = Refusal(
+    "called_claimant",
+    N_("这个电话属于报销人或其他须回避的人。"),
+    N_("请自行查找商家的电话（如店面招牌），不要向报销人索要。"),
+    422,
+)

@@ -34,9 +34,10 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts import queries as debt_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest, Reversal
 from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import RUNNING
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.extensions import db
@@ -138,7 +139,7 @@ def _select_unsent_payments(place_ids: Sequence[int]) -> Executable:
         .join_from(SubjectRow, Project, Project.id == SubjectRow.id)
         .join(PaymentRequest, PaymentRequest.project_id == Project.id)
         .join(Contract, Contract.id == PaymentRequest.contract_id)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .where(_is_in(place_ids), PaymentRequest.state.concat("") == "released", state != "sent")
         .where(~exists().where(Reversal.request_id == PaymentRequest.id, Reversal.decided_at.is_(None)))
     )
@@ -156,8 +157,19 @@ def _select_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Exec
         Contract.ended_at.is_(None),
     )
     is_needed = Project.id.in_(project_ids) | (Project.state.in_(RUNNING) & is_current)
+    is_needed &= (Contractor.kind != "staff") | ~exists().where(
+        PaymentRequest.project_id == Project.id,
+        PaymentRequest.direct_payee.is_not(None),
+        PaymentRequest.state.not_in(VOID_PAYMENTS),
+    )
     return (
-        select(*_PROJECT, engaged.c.contractor_id, entered_by, is_current.label("is_current"))
+        select(
+            *_PROJECT,
+            engaged.c.contractor_id,
+            engaged.c.project_id,
+            entered_by,
+            is_current.label("is_current"),
+        )
         .add_columns(
             Contractor.name,
             Contractor.credit_code,
@@ -168,7 +180,8 @@ def _select_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Exec
         .join_from(engaged, Contractor, Contractor.id == engaged.c.contractor_id)
         .join(Project, Project.id == engaged.c.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(entered_by.is_not(None) | (is_needed & ~has_account), _uses_bank())
+        .where(entered_by.is_not(None) | (is_needed & ~has_account))
+        .where(_uses_bank() | (Contractor.kind == "seller"))
     )
 
 

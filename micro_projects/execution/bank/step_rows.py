@@ -52,6 +52,7 @@ class RefundRow(UnsentRow, Protocol):
 class PayeeRow(AccountRow, Protocol):
     """A contractor whose account is missing or unchecked."""
 
+    project_id: int
     contractor_id: int
     person_id: int
     name: str

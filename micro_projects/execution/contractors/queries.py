@@ -13,6 +13,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.contractors.models import Contractor, RepresentativeChange, Suspension
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Project
@@ -141,7 +142,7 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
     )
     query = (
         select(Contractor, until)
-        .where(Contractor.id > after, Contractor.kind != "staff")
+        .where(Contractor.id > after, Contractor.kind.not_in(PAYEE_KINDS))
         .order_by(Contractor.id)
         .limit(limit)
     )

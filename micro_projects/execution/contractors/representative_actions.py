@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.contractors import queries
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor, RepresentativeChange
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.project import award_queries, hook_queries, parties, refusals
@@ -75,7 +76,7 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
 
     The current representative is notified. Nothing changes until finance confirms.
     """
-    require("officer" in by.roles and firm.kind != "staff", NOT_ALLOWED)
+    require("officer" in by.roles and firm.kind not in PAYEE_KINDS, NOT_ALLOWED)
     office = require_found(queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
     require(queries.open_change(firm.id) is None, NAMED_ALREADY)

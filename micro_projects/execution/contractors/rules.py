@@ -17,7 +17,10 @@ KINDS = {
     "social": N_("社会组织"),
     "individual": N_("个人（如维修师傅）"),
     "staff": N_("社区工作者（凭票报销）"),
+    "seller": N_("商家（凭票直接收款）"),
 }
+PAYEE_KINDS = ("staff", "seller")
+"""The payees of receipt claims. They are not in the register and take no contracts."""
 SOCIAL_PREFIX = "5"
 """Credit codes issued by the civil affairs authorities, which register social organisations, start with this."""
 

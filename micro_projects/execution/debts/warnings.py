@@ -39,7 +39,8 @@ def describe_debts(credit_codes: Collection[str]) -> dict[str, list[str]]:
 
 def warn_of_debts(payment: PaymentRequest) -> list[str]:
     """Return the warnings about a payment's payee, and repeat them on the preview."""
-    warnings = describe_debts([payment.invoice_issuer]).get(payment.invoice_issuer, [])
+    code = payment.direct_payee or payment.invoice_issuer
+    warnings = describe_debts([code]).get(code, [])
     for warning in warnings:
         add_warning(warning)
     return warnings

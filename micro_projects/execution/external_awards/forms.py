@@ -21,7 +21,7 @@ from wtforms.validators import NumberRange
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.execution.contractors import rules as contractor_rules
-from micro_projects.execution.contractors.rules import KINDS, LOCAL_PREFIX, Registration
+from micro_projects.execution.contractors.rules import KINDS, LOCAL_PREFIX, PAYEE_KINDS, Registration
 from micro_projects.execution.external_awards.rules import SOURCES, AwardRecord, Bid
 from micro_projects.execution.project.refusals import WRONG_CREDIT_CODE
 from micro_projects.execution.services_and_goods.forms import MAX_ROWS, Row, pad_rows
@@ -52,7 +52,7 @@ class BidRow(Row):
         choices=[
             SelectChoice("" if kind == "company" else kind, _l(label))
             for kind, label in KINDS.items()
-            if kind != "staff"
+            if kind not in PAYEE_KINDS
         ],
         default="",
     )

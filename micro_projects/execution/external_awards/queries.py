@@ -7,7 +7,7 @@ from sqlalchemy import select
 from micro_projects.community.files.models import File
 from micro_projects.community.people import matching
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contractors.rules import Registration
+from micro_projects.execution.contractors.rules import PAYEE_KINDS, Registration
 from micro_projects.execution.external_awards.models import ExternalAward
 from micro_projects.extensions import db
 
@@ -21,7 +21,7 @@ def get_record(procurement_id: int) -> tuple[ExternalAward, File]:
 
 def list_matching_contractors(bidder: Registration) -> list[Contractor]:
     """Return the contractor with the bidder's code, or else those with its name, however it is spaced."""
-    query = select(Contractor).where(Contractor.kind != "staff").order_by(Contractor.id)
+    query = select(Contractor).where(Contractor.kind.not_in(PAYEE_KINDS)).order_by(Contractor.id)
     if contractor := db.session.scalar(query.where(Contractor.credit_code == bidder.credit_code)):
         return [contractor]
     name = matching.bare(bidder.name)

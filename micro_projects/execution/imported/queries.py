@@ -10,6 +10,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
@@ -79,7 +80,7 @@ def find_open_cycle(row: ImportedProject) -> Cycle | None:
 def list_contractors() -> Sequence[Contractor]:
     """Return the registered contractors by name."""
     return db.session.scalars(
-        select(Contractor).where(Contractor.kind != "staff").order_by(Contractor.name)
+        select(Contractor).where(Contractor.kind.not_in(PAYEE_KINDS)).order_by(Contractor.name)
     ).all()
 
 

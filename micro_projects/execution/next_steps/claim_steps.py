@@ -9,7 +9,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
-from micro_projects.execution.next_steps.rows import ContractRow
+from micro_projects.execution.next_steps.rows import ContractRow, TaskRow
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.rules import compute_penalty_holdback
@@ -32,12 +32,9 @@ def compute_claimable(project: OpenProject, scope: Scope) -> Money:
     if contract is None or project.row.purchase or project.row.state not in rules.RUNNING:
         return ZERO
     work = max(contract.verified + contract.verified_varied - contract.work_requested, ZERO)
-    if any(task.what == "terminate_officer" for task in project.tasks):
-        advance = rules.earned_advance(contract.advance, contract.progress) - contract.advance_requested
-        return work + max(advance, ZERO)
-    earned = work + contract.advance - contract.advance_requested
-    if not earned:
-        return ZERO
+    earned = work + max(_compute_advance_left(contract), ZERO)
+    if not earned or any(task.what == "terminate_officer" for task in project.tasks):  # no penalty then
+        return earned
     left = (
         contract.advance
         + contract.planned
@@ -46,6 +43,25 @@ def compute_claimable(project: OpenProject, scope: Scope) -> Money:
         - contract.work_requested
     )
     return max(min(earned, left - _compute_holdback(project, contract, scope)), ZERO)
+
+
+def _compute_advance_left(contract: ContractRow) -> Money:
+    """Return the advance that can still be claimed; negative if more was claimed than an early end allows."""
+    limit = rules.compute_advance_limit(contract.advance, contract.progress, ends_early=contract.ends_early)
+    return limit - contract.advance_requested
+
+
+def is_unearned_advance(project: OpenProject, task: TaskRow) -> bool:
+    """Return whether a task would claim, verify or release an advance that an early end has left unearned."""
+    if task.payment_kind != "advance":
+        return False
+    contract = next((row for row in project.contracts if row.id == task.contract_id), None)
+    if contract is None or not contract.ends_early:
+        return False
+    left = _compute_advance_left(contract)
+    if task.what == "request_again":
+        return left <= ZERO
+    return task.what in ("verify_payment", "release_payment") and left < ZERO
 
 
 def _compute_holdback(project: OpenProject, contract: ContractRow, scope: Scope) -> Money:
@@ -85,7 +101,11 @@ def list_claim_steps(finder: PeopleFinder, project: OpenProject, claimable: Mone
     """Yield the claims for which no task is open, including those after a returned request."""
     row = project.row
     page = project.build_link("projects.request_payment")
-    repeated = {task.contract_id for task in project.tasks if task.what == "request_again"}
+    repeated = {
+        task.contract_id
+        for task in project.tasks
+        if task.what == "request_again" and not is_unearned_advance(project, task)
+    }
     if claimable and project.contract and project.contract.id not in repeated:
         step = NextStep("payment.request", project.record, CLAIM, page, {"amount": claimable})
         yield finder.assign_provider(step, project, project.contract)

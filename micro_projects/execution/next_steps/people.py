@@ -15,6 +15,7 @@ from micro_projects.community.people import matching
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.queries import select_suspended
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.invoices.queries import load_paying_bodies
 from micro_projects.execution.invoices.rules import PayingBody, check_buyer
 from micro_projects.execution.next_steps.queries import (
@@ -55,7 +56,7 @@ class PeopleFinder:
         """The representatives of providers that may quote, and whether each works on paper."""
         suspended = select_suspended(self.scope.now).correlate(None)
         query = select(Contractor.person_id, Contractor.on_paper).where(
-            Contractor.kind != "staff", Contractor.person_id.not_in(suspended)
+            Contractor.kind.not_in(PAYEE_KINDS), Contractor.person_id.not_in(suspended)
         )
         return {row.person_id: row.on_paper for row in db.session.execute(query)}
 

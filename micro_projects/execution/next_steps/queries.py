@@ -39,6 +39,7 @@ from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.next_steps.rows import ContractRow, ProjectRow, RecordRow, TaskRow
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.payments.queries import ends_early
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.procurement.models import Procurement, Quotation
 from micro_projects.execution.project import queries
@@ -49,6 +50,7 @@ from micro_projects.execution.project.obstacle_queries import select_obstacles
 from micro_projects.execution.project.step_rules import OBSTACLES
 from micro_projects.execution.project.task_actions import OF_PAYMENTS
 from micro_projects.execution.purchases.models import PurchaseReceipt
+from micro_projects.execution.purchases.seller_queries import select_account_state
 from micro_projects.execution.settlement.models import RepairOrder, SettlementDraft, Termination
 from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
@@ -256,6 +258,7 @@ def _select_tasks(project_ids: Sequence[int]) -> Executable:
         .add_columns(func.coalesce(payment.requested_by, Acceptance.requested_by).label("requested_by"))
         .add_columns(payment.verified_by, payment.released_by, payment.contract_id, payment.mending_id)
         .add_columns(payment.id.label("payment_id"), Termination.carried_at)
+        .add_columns(payment.direct_payee, select_account_state().label("seller_account"))
         .add_columns(payment.kind.label("payment_kind"), payment.state.label("payment_state"))
         .add_columns(
             func.coalesce(Reversal.proposed_by, Variation.proposed_by, Termination.proposed_by).label(
@@ -314,6 +317,7 @@ def _select_contracts(project_ids: Sequence[int]) -> Executable:
     requested = select_sum(payment, payment.amount).where(payment.state.not_in(queries.VOID_PAYMENTS))
     columns: dict[str, Any] = {
         "planned": planned,
+        "ends_early": ends_early(),
         "varied": varied.where(is_effective),
         "verified": planned.where(is_verified),
         "verified_varied": varied.where(

@@ -71,6 +71,8 @@ class TaskRow(Protocol):
     repairer_id: int | None
     payment_kind: str | None
     payment_state: str | None
+    direct_payee: str | None
+    seller_account: str | None
     token: str | None
     method: str | None
 
@@ -83,6 +85,7 @@ class ContractRow(Protocol):
     person_id: int
     credit_code: str
     on_paper: bool
+    ends_early: bool
     has_repair: bool
     has_returned_repair: bool
     starts_on: date

@@ -27,6 +27,7 @@ from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.step_rules import FALLEN_VOTE, LABELS, OBSTACLES, STEPS
 from micro_projects.execution.project.task_actions import OF_PAYMENTS, WORK
+from micro_projects.execution.purchases.rules import SELLER_UNVERIFIED
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
@@ -37,6 +38,8 @@ from micro_projects.web.formatting import ZONE
 STOP = N_("议事会没有追认：提请终止，退回资金")
 UNDO = N_("重新表决没有通过：提请终止；只涉及变更的，也可以撤销变更")
 WRONG_BUYER = N_("发票的购买方不对：退回请款，重开发票")
+_UNEARNED_ADVANCE = N_("项目提前结束：退回预付款的付款申请")
+_SELLER_REFUSED = N_("商家账户未通过核实：退回报销单")
 AWAIT_NOTICE = N_("等公示生效")
 NOT_STARTED = N_("还没有登记开始实施。")
 PAUSED = N_("项目暂停实施。")
@@ -88,15 +91,15 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             yield NextStep(
                 f"project.{task.what}", project.record, what, due=task.due_at, not_before=task.hear_until
             )
-        elif (task.what == "release_payment" or is_reimbursing(project, task)) and finder.has_wrong_buyer(
-            project, task
-        ):
+        elif task.what == "request_again" and claim_steps.is_unearned_advance(project, task):
+            continue
+        elif reason := _find_reason_to_return(finder, project, task):
             page = project.build_link("projects.return_payment", number=task.number)
             roles = frozenset({"finance"})
             yield NextStep(
                 name="payment.return",
                 record=project.record,
-                what=WRONG_BUYER,
+                what=reason,
                 page=page,
                 facts={"task": task.id},
                 roles=roles,
@@ -129,6 +132,17 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             blocked=blocked,
         )
     yield from claim_steps.list_claim_steps(finder, project, claimable)
+
+
+def _find_reason_to_return(finder: PeopleFinder, project: OpenProject, task: TaskRow) -> str:
+    """Return why the task's payment can never be released; empty if it can."""
+    if claim_steps.is_unearned_advance(project, task):
+        return _UNEARNED_ADVANCE
+    if task.what != "release_payment" and not is_reimbursing(project, task):
+        return ""
+    if task.direct_payee and not task.seller_account:
+        return _SELLER_REFUSED
+    return WRONG_BUYER if finder.has_wrong_buyer(project, task) else ""
 
 
 def list_awaited_motions(scope: Scope) -> list[AwaitedMotion]:
@@ -181,6 +195,7 @@ def _list_obstacles(project: OpenProject, task: TaskRow, now: datetime) -> Itera
     if what == "release_payment" or is_reimbursing(project, task):
         yield from (OBSTACLES[name] for name in FALLEN_VOTE if getattr(row, name))
         yield from [PAYMENT_HELD] if project.get_related("hold") else ()
+        yield from [SELLER_UNVERIFIED] if task.seller_account == "entered" else ()
     if (
         what in ("release_payment", "request_again")
         and task.payment_kind == "retention"

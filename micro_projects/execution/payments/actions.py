@@ -187,6 +187,7 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     require_apart_from_payee(by, project, request, now)
     people_actions.require_independent_signer(by, now)
     PAYMENT.target(request.state, "verify")
+    payment_conditions.refuse(refusals.PAYMENT_BLOCKED, payment_conditions.check_advance(request))
     request.verified_by = by.id
     request.verified_at = now
     apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
@@ -264,6 +265,7 @@ def _post_payment(
         "hands": parties.pseudonymize_actors(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         **sending_rules.build_facts(sending),
+        **({"paid_to_seller": True} if request.direct_payee else {}),
         "kind": request.kind,
         "number": request.number,
         "released_by": mark_person_name(names.get(by.id, "")),

@@ -18,10 +18,15 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import Condition
-from micro_projects.execution.project import parties, queries, rules
+from micro_projects.execution.project import parties, queries
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases import seller_queries
 from micro_projects.execution.purchases.queries import list_receipts
-from micro_projects.execution.purchases.rules import check_notice_cleared, check_verified
+from micro_projects.execution.purchases.rules import (
+    check_notice_cleared,
+    check_seller_account,
+    check_verified,
+)
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import RepairOrder
@@ -100,9 +105,9 @@ def to_release(
         conditions.append(payment_rules.money_there(request.amount, left))
         plan = settlement_queries.plan(contract.id)
         conditions += _check_penalty_cover(project, contract, request.amount, now, plan.whole - plan.released)
-        if request.kind == "advance" and project.stopped_at:
-            earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
-            conditions.append(payment_rules.within_plan(queries.requested(contract.id, "advance"), earned))
+        conditions += check_advance(request)
+    if request.direct_payee:
+        conditions.append(check_seller_account(seller_queries.find_account_state(request) == "confirmed"))
     conditions += _check_buyers(project, request, buyer)
     assert project.cycle_id is not None
     freeze_documents = [
@@ -113,6 +118,18 @@ def to_release(
         *payment_rules.not_held(parties.holds(project)),
     ]
     return [*conditions, payment_rules.different_person(by.person_id if by else None, handler_ids)]
+
+
+def check_advance(request: PaymentRequest) -> list[Condition]:
+    """Return an unmet condition for an advance that was claimed before an early end left it unearned."""
+    if request.kind != "advance":
+        return []
+    contract = db.session.get_one(Contract, request.contract_id)
+    limit = payment_queries.load_advance_limit(contract)
+    if limit == contract.advance:
+        return []
+    claimed = queries.requested(contract.id, "advance")
+    return payment_rules.unmet([payment_rules.check_advance_earned(claimed, limit)])
 
 
 def _check_buyers(
@@ -177,10 +194,7 @@ def _check_retention_release(project: Project, amount: Money, left: Money, now: 
 
 def advance_left(contract: Contract) -> Money:
     """Return how much of the advance may still be requested; after an early end, only the earned part."""
-    limit = contract.advance
-    project = queries.by_id(contract.project_id)
-    if contract.ended_at or project.stopped_at or project.state == "terminated":
-        limit = rules.earned_advance(limit, queries.progress(contract.id))
+    limit = payment_queries.load_advance_limit(contract)
     return max(limit - queries.requested(contract.id, "advance"), ZERO)
 
 

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, func, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -65,7 +65,9 @@ class PaymentRequest(HasState, Base):
     used_before: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether this retention request reuses the invoices of the payments it was withheld from."""
     invoice_issuer: Mapped[str]
-    """The credit code of the issuer, which is always the company being paid."""
+    """The credit code of the issuer, which is paid unless there is a `direct_payee`."""
+    direct_payee: Mapped[str | None]
+    """The code of the seller that a receipt claim pays instead of its claimant."""
     invoice_differences: Mapped[str] = mapped_column(server_default="")
     """JSON of what the invoice says where something else was typed, by field; empty if they agree."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
@@ -77,6 +79,10 @@ class PaymentRequest(HasState, Base):
     released_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     released_at: Mapped[datetime | None]
     returned_reason: Mapped[str | None]
+
+
+PAYEE_CODE = func.coalesce(PaymentRequest.direct_payee, PaymentRequest.invoice_issuer)
+"""The code of the `Contractor` that receives a payment."""
 
 
 class Reversal(Base):
@@ -146,6 +152,18 @@ add_check_trigger(
         "OR (NEW.mending_id IS NOT NULL AND NOT EXISTS (SELECT 1 FROM mending m JOIN contractor f "
         "ON f.id = m.contractor_id WHERE m.id = NEW.mending_id AND m.project_id = NEW.project_id "
         "AND f.credit_code = NEW.invoice_issuer))"
+    ),
+)
+# A claim's payee never changes, and a seller is paid only into an account that somebody else has verified.
+add_check_trigger(
+    "payment_request_seller",
+    "payment_request",
+    when="UPDATE",
+    sqlite_if=(
+        "COALESCE(NEW.direct_payee, '') <> COALESCE(OLD.direct_payee, '') OR (NEW.direct_payee IS NOT NULL "
+        "AND NEW.state = 'released' AND OLD.state <> 'released' AND NOT EXISTS (SELECT 1 FROM payee_account a "
+        "JOIN contractor c ON c.id = a.contractor_id WHERE c.credit_code = NEW.direct_payee "
+        "AND a.state = 'confirmed' AND a.checked_by <> NEW.requested_by))"
     ),
 )
 # X11: only retention requests may reuse invoices.

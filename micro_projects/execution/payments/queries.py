@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import BigInteger, ColumnElement, Select, func, or_, select, text, type_coerce
+from sqlalchemy import BigInteger, ColumnElement, Select, exists, func, or_, select, text, type_coerce
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once, get_alias
@@ -21,7 +21,8 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.settlement.models import RepairOrder
+from micro_projects.execution.project.rules import compute_advance_limit
+from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -256,6 +257,31 @@ def _select_payee_conflicts(column: Any) -> Select[Any]:
         .where(PaymentRequest.mending_id.is_(None), Contract.ended_at.is_not(None))
         .where(BidderTie.contractor_id == Contract.contractor_id, BidderTie.person_id.is_not(None))
     )
+
+
+def ends_early() -> ColumnElement[bool]:
+    """Return the SQL condition that a `Contract` was ended, or its project stopped or voted to be terminated."""
+    stopped = exists().where(
+        Project.id == Contract.project_id, Project.stopped_at.is_not(None) | (Project.state == "terminated")
+    )
+    carried = exists().where(
+        Termination.project_id == Contract.project_id,
+        Termination.carried.is_(True),
+        Termination.contract_id.is_(None),
+    )
+    return Contract.ended_at.is_not(None) | stopped.correlate(Contract) | carried.correlate(Contract)
+
+
+def load_advance_limit(contract: Contract) -> Money:
+    """Return how much of a contract's advance may be claimed and paid in all."""
+    is_ending = bool(contract.advance and db.session.scalar(*_select_ends_early(contract.id)))
+    done = queries.progress(contract.id) if is_ending else 0
+    return compute_advance_limit(contract.advance, done, ends_early=is_ending)
+
+
+@built_once
+def _select_ends_early(contract_id: int) -> Select[int]:
+    return select(Contract.id).where(Contract.id == contract_id, ends_early())
 
 
 def unearned_fen() -> ColumnElement[int]:

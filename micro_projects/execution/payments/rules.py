@@ -73,6 +73,12 @@ def within_plan(amount: Money, left: Money) -> Condition:
     return Condition(False, N_("超过付款计划：还可以请%(left)s，这次请了%(amount)s。"), params, "contractor")
 
 
+def check_advance_earned(claimed: Money, earned: Money) -> Condition:
+    """Return the condition that the advances `claimed` under a contract that ends early were earned."""
+    text = N_("项目提前结束，预付款只按已核实的工作支付，最多%(earned)s。请退回这笔付款申请。")
+    return Condition(claimed <= earned, text, {"earned": earned}, "finance")
+
+
 def checked(state: str) -> Condition:
     """Return the payment condition that a supervisor or worker has verified the payment request; it is unmet while
     `state` is `requested`.

@@ -41,7 +41,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import require_other_person
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import rules as sending_rules
-from micro_projects.execution.sending.forms import ReleaseForm
+from micro_projects.execution.sending.forms import ReleaseForm, offer_only_transfer
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.execution.warranty import queries as warranty_queries
@@ -108,9 +108,12 @@ def _render_payment(
     can_release = line.request.state == "verified" and may(
         by, "project.release_payment", project_page.project.place_id, project_page.project.path
     )
+    form = (form or ReleaseForm()) if can_release and not project_page.place.uses("bank") else None
+    if form and line.request.direct_payee:
+        offer_only_transfer(form.sent_via)
     return render_template(
         "execution/payments/payment.html",
-        form=(form or ReleaseForm()) if can_release and not project_page.place.uses("bank") else None,
+        form=form,
         extra=format_refusal_lines(refused),
         warnings=warn_of_debts(line.request) if can_release else [],
         project_page=project_page,
@@ -185,6 +188,7 @@ def _get_button_flags(
         require(not project_page.stands_aside, refusals.HAS_INTEREST)
         if step == "verify":  # for a release, it is among the conditions shown
             require_other_person(by, "verify_payment", request)
+            payment_conditions.refuse(refusals.PAYMENT_BLOCKED, payment_conditions.check_advance(request))
         actions.require_apart_from_payee(by, project, request, now())
         people_actions.require_independent_signer(by, now())
     except Refused as refused:

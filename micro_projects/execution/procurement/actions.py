@@ -14,6 +14,7 @@ from micro_projects.community.places.calendar_rules import Calendar, add_working
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import sealing
@@ -274,7 +275,7 @@ def validate_quotation(
     project: Project, firm: Contractor, amount: Money, days: int, now: datetime
 ) -> Procurement:
     """Return the open invitation, or raise `Refused` if this bidder cannot make this quotation."""
-    require(firm.kind != "staff", refusals.NO_CONTRACTOR)
+    require(firm.kind not in PAYEE_KINDS, refusals.NO_CONTRACTOR)
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(days > 0, refusals.NO_DAYS)
     require(firm.person_id not in hook_queries.proposers(project), refusals.OWN_PROPOSAL)

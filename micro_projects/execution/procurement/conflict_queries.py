@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.recusals.interest_models import Interes
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.execution.contractors.models import Contractor, ContractorMatchHash
 from micro_projects.execution.imported.queries import find_imported_contract
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.models import Award, BidderTie, Quotation
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
@@ -223,7 +223,12 @@ def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
 def require_untied_from_payees(person_id: int, request_ids: Collection[int | None], now: datetime) -> None:
     """Raise `Refused` (403) if a person has a conflict of interest with the payee of any of these requests."""
     if ids := [request_id for request_id in request_ids if request_id is not None]:
-        payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
+        payees = union(
+            *(
+                select(code).where(PaymentRequest.id.in_(ids))
+                for code in (PaymentRequest.invoice_issuer, PAYEE_CODE)
+            )
+        )
         require(
             not _is_tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM
         )

@@ -46,6 +46,8 @@ class Evaluation(Base):
     closed_at: Mapped[datetime | None]
     asked: Mapped[int]
     """The number of residents drawn and invited."""
+    selection: Mapped[str] = mapped_column(default="", server_default="")
+    """``everybody`` or ``sample`` if they were invited without a public draw."""
     answers: Mapped[int | None]
     """How many of them answered; like the fields below, set when the evaluation closes."""
     yes: Mapped[int | None]

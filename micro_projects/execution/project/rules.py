@@ -70,6 +70,11 @@ def earned_advance(advance: Money, done: int) -> Money:
     return advance * Fraction(done, 100)
 
 
+def compute_advance_limit(advance: Money, done: int, *, ends_early: bool) -> Money:
+    """Return how much of an advance may be claimed and paid: once the work ends early, only the earned part."""
+    return earned_advance(advance, done) if ends_early else advance
+
+
 def add_months(day: date, months: int) -> date:
     """Return the date `months` later, clamped to the last day of that month."""
     year, month = divmod(day.year * 12 + day.month - 1 + months, 12)

@@ -111,6 +111,14 @@ def _describe_finished(page: ProjectPage) -> str:
                 yes=page.result.yes,
             )
         )
+    if page.result and page.acceptance and page.acceptance.participants_asked:
+        return str(
+            _(
+                "当场问了%(asked)d位参加者，%(satisfied)d位满意",
+                asked=page.acceptance.participants_asked,
+                satisfied=page.acceptance.participants_satisfied,
+            )
+        )
     return str(_("服务已经完成") if page.project.kind == "service" else _("已经办完，交付使用"))
 
 

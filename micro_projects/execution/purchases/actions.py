@@ -46,7 +46,13 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.rules import needs_council_approval
-from micro_projects.execution.purchases import overrun_actions, queries, receipt_actions, rules
+from micro_projects.execution.purchases import (
+    overrun_actions,
+    queries,
+    receipt_actions,
+    rules,
+    seller_actions,
+)
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.purchases.rules import Receipt
 from micro_projects.execution.sending.rules import SendingDetails
@@ -87,6 +93,7 @@ class Purchase:
     photos: Sequence[tuple[StoredUpload, ExifData]]
     receipts: Sequence[Receipt]
     feedback: Feedback | None = None
+    payee: rules.Payee | None = None
 
 
 def can_purchase(project: Project) -> bool:
@@ -155,7 +162,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
                 by, project, milestone, photo, project.title, metadata, show_spot=False, now=now
             )
     milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
-    claim_receipts(by, project, purchase.receipts, now)
+    claim_receipts(by, project, purchase.receipts, now, payee=purchase.payee)
     acceptance_actions.request_acceptance(
         by,
         project,
@@ -233,7 +240,14 @@ def _get_payee(by: Actor, now: datetime) -> Contractor:
     return payee
 
 
-def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now: datetime) -> PaymentRequest:
+def claim_receipts(
+    by: Actor,
+    project: Project,
+    receipts: Sequence[Receipt],
+    now: datetime,
+    *,
+    payee: rules.Payee | None = None,
+) -> PaymentRequest:
     """Request reimbursement of the receipts and publish them; again only if the last request came back."""
     permit(by, "project.claim_receipts", project.place_id, project.path)
     require(project.purchase, rules.NOT_SMALL)
@@ -243,7 +257,7 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     validate_receipts(project, receipts, now)
     amount = validate_total(project, receipts)
     number = project_queries.next_number(PaymentRequest, project.id)
-    payee = db.session.get_one(Contractor, contract.contractor_id)
+    claimant = db.session.get_one(Contractor, contract.contractor_id)
     claim = PaymentRequest(
         project_id=project.id,
         contract_id=contract.id,
@@ -253,7 +267,8 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
         amount=amount,
         withheld=ZERO,
         invoice_number=f"{contract.number}{number}",
-        invoice_issuer=payee.credit_code,
+        invoice_issuer=claimant.credit_code,
+        direct_payee=seller_actions.resolve_payee(by, project, receipts, payee, now),
         requested_by=by.id,
         requested_at=now,
         due_at=place_queries.due_after(now, get_ruleset(project).pay_days),
@@ -265,13 +280,14 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     _store_receipts(project, claim, receipts)
     task_actions.complete_task(project, "claim_receipts", now)
     payment_actions.forward_request(by, project, claim, now)
-    disclose_receipts(project, claim, payee, now, receipts)
+    disclose_receipts(project, claim, claimant, now, receipts)
     return claim
 
 
 def validate_receipts(project: Project, receipts: Sequence[Receipt], now: datetime) -> None:
     """Raise `Refused` unless the receipts date from the project's time."""
     require(receipts, rules.NO_RECEIPT)
+    seller_actions.require_same_seller(project, receipts)
     first_day, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
     for row, receipt in enumerate(receipts, 1):
         require(
@@ -349,6 +365,8 @@ def disclose_receipts(
         CLAIMED, code=project.code, title=project.title, amount=claim.amount, count=len(rows)
     )
     facts = {"claimant": mark_person_name(payee.name), "expenses": rows, "number": claim.number}
+    if claim.direct_payee:
+        facts["paid_to_seller"] = True
     disclose(project, "receipts", message, now, facts)
 
 

@@ -17,13 +17,14 @@ from wtforms import (
     StringField,
 )
 from wtforms.fields import SelectChoice
+from wtforms.validators import Optional
 
 from micro_projects.community.files import exif
 from micro_projects.community.files.forms import PhotoField
 from micro_projects.execution.invoices.forms import InvoiceField, fill_empty_fields
 from micro_projects.execution.project.forms import Deliver, EvidenceField
 from micro_projects.execution.purchases.actions import Purchase
-from micro_projects.execution.purchases.rules import AFTER_REPAIR, BEFORE_REPAIR, METHODS, Receipt
+from micro_projects.execution.purchases.rules import AFTER_REPAIR, BEFORE_REPAIR, METHODS, Payee, Receipt
 from micro_projects.execution.services_and_goods.forms import (
     MAX_ROWS,
     DeliverLines,
@@ -85,6 +86,19 @@ class ClaimReceipts(Form):
     """The receipts to be reimbursed."""
 
     receipts = FieldList(FormField(ReceiptRow), _l("票据"), max_entries=MAX_ROWS)
+    payee = RadioField(
+        _l("收款方"),
+        [Optional()],
+        choices=[
+            SelectChoice("claimant", _l("付给报销人（已垫付）")),
+            SelectChoice("seller", _l("直接付给商家（未垫付，限一个商家）")),
+        ],
+        default="claimant",
+    )
+    seller_bank = StringField(_l("商家的开户行"), [at_most(80)])
+    seller_account = StringField(
+        _l("商家的账号"), [at_most(50)], description=_l("不公开，户名须与票据上的商家一致，由财务另行核实。")
+    )
     declared = BooleanField(
         _l("这些钱确实用于本项目；商家与我和提案人没有利害关系。"), [required(_l("请确认这一项。"))]
     )
@@ -93,6 +107,15 @@ class ClaimReceipts(Form):
         """Build the form with spare rows."""
         super().__init__(**kwargs)
         pad_rows(self.receipts)
+
+    def validate_seller_account(self, field: StringField) -> None:
+        """Reject an account that would be ignored, which would pay a claimant who advanced nothing."""
+        if field.data and self.payee.data != "seller":
+            raise ValidationError(_l("请选择“直接付给商家”，或清空商家的账号。"))
+
+    def read_payee(self) -> Payee:
+        """Return whom the claim pays."""
+        return Payee(self.payee.data == "seller", self.seller_bank.data or "", self.seller_account.data or "")
 
 
 class RecordPurchase(DeliverLines, ClaimReceipts):
@@ -106,7 +129,7 @@ class RecordPurchase(DeliverLines, ClaimReceipts):
         """Return what was entered, with its stored receipts."""
         fields = (self.photo1, self.photo2, self.photo3)
         photos = [(field.prepared, field.told) for field in fields if field.prepared]
-        return Purchase("shop", self.text.data, self.read_lines(), photos, receipts)
+        return Purchase("shop", self.text.data, self.read_lines(), photos, receipts, payee=self.read_payee())
 
 
 class RecordActivity(RecordPurchase, FeedbackFields):
@@ -161,7 +184,7 @@ class RecordRepair(Deliver, ClaimReceipts):
         """Return what was entered. The first photo may be as old as the proposal, so its time is not kept."""
         uploads = ((self.before.prepared, exif.NOTHING), (self.after.prepared, self.after.told))
         photos = [(photo, metadata) for photo, metadata in uploads if photo]
-        return Purchase("repair", self.text.data, (), photos, receipts)
+        return Purchase("repair", self.text.data, (), photos, receipts, payee=self.read_payee())
 
 
 class AnnounceDate(Form):

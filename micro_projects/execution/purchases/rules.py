@@ -95,6 +95,34 @@ NOT_AS_SETTLED = Refusal(
     422,
 )
 CLAIMED = Refusal("already_claimed", N_("报销单已经提交。"), N_("票据填错了的，请先退回那张报销单。"))
+NO_DIRECT_PAYMENT = Refusal(
+    "no_direct_payment", N_("本批次的实施细则不允许直接付给商家。"), N_("请选择付给报销人。"), 422
+)
+SEVERAL_SELLERS = Refusal(
+    "several_sellers",
+    N_("直接付给商家时，所有票据须来自同一商家。"),
+    N_("请核对各张票据的商家名称，或选择付给报销人。"),
+    422,
+)
+SELLER_ACCOUNT_NEEDED = Refusal(
+    "seller_account_needed", N_("商家的收款账户未填写完整。"), N_("请填写商家的开户行和账号。"), 422
+)
+NOT_SELLERS_ACCOUNT = Refusal(
+    "not_sellers_account", N_("这个账号已登记在其他收款方名下。"), N_("请向商家核对户名和账号。"), 422
+)
+SELLER_IS_CLAIMANT = Refusal(
+    "seller_is_claimant",
+    N_("商家与报销人或其家人有关联，不能直接收款。"),
+    N_("请核对票据上的商家名称。"),
+    422,
+)
+SELLER_FIXED = Refusal(
+    "seller_fixed",
+    N_("这笔款直接付给商家，不能更正为另一商家。"),
+    N_("请先退回报销单（已拨付的先冲回），再重新提交。"),
+    422,
+)
+SELLER_UNVERIFIED = N_("商家的收款账户尚未经财务核实。")
 DATE_PASSED = Refusal("date_passed", N_("预告的日期已经过了。"), N_("请填今天或以后的日期。"), 422)
 
 
@@ -119,6 +147,14 @@ class Receipt(NamedTuple):
     def charged(self) -> Money:
         """The part of the receipt that falls to this project."""
         return self.share or self.amount
+
+
+class Payee(NamedTuple):
+    """Whom a claim pays: the claimant, or the receipts' one seller at this account."""
+
+    is_seller: bool
+    bank: str = ""
+    account_number: str = ""
 
 
 def split_reimbursement(charges: Sequence[Money], reimbursed: Money) -> list[Money]:
@@ -147,3 +183,10 @@ def check_verified(state: str) -> Condition:
     if state == "requested":
         return Condition(False, N_("票据还没有核对。"), {}, "officer")
     return Condition(True, N_("票据已经核对。"))
+
+
+def check_seller_account(is_verified: bool) -> Condition:
+    """Return the payment condition that finance has verified the seller's account."""
+    if is_verified:
+        return Condition(True, N_("商家的收款账户已经财务核实。"))
+    return Condition(False, SELLER_UNVERIFIED, {}, "finance")

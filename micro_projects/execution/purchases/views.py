@@ -12,14 +12,16 @@ from micro_projects.community.files.rules import READERS
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.activities import delivery_record
+from micro_projects.execution.bank.queries import live_accounts
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.debts.warnings import warn_of_debts
 from micro_projects.execution.invoices.queries import find_paying_bodies
 from micro_projects.execution.invoices.rules import check_buyer
 from micro_projects.execution.payments import conditions
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import parties
+from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.form_handling import (
     attach_project_file,
     handle_project_form,
@@ -28,7 +30,7 @@ from micro_projects.execution.project.form_handling import (
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases import actions, forms, queries, rules
 from micro_projects.execution.purchases.rules import Receipt
-from micro_projects.execution.sending.forms import ReimburseForm
+from micro_projects.execution.sending.forms import ReimburseForm, offer_only_transfer
 from micro_projects.execution.services_and_goods.forms import MAX_ROWS
 from micro_projects.execution.services_and_goods.sign_in_sheets import attach_sheets
 from micro_projects.extensions import db
@@ -81,8 +83,9 @@ def record_purchase(code: str) -> ResponseReturnValue:
         form,
         save_purchase,
         title=_("登记完成情况并报销"),
-        lede=_("办完以后填这一张表。监督员查看、街道验收、公示期满后，财务按票据报销给您。"),
+        lede=_("办完以后填这一张表。监督员查看、街道验收、公示期满后，财务按票据付款。"),
         template="execution/purchases/record.html",
+        may_pay_seller=get_ruleset(project).streamlined,
         files=True,
     )
 
@@ -117,18 +120,19 @@ def claim_receipts(code: str) -> ResponseReturnValue:
         }
         for receipt, scan in earlier
     ]
-    form = forms.ClaimReceipts(receipts=rows)
+    form = forms.ClaimReceipts(receipts=rows, payee="seller" if claim.direct_payee else "claimant")
     scans = {scan.token: scan.id for _receipt, scan in earlier}
     return handle_project_form(
         project,
         "project.claim_receipts",
         form,
         lambda at: actions.claim_receipts(
-            get_actor(), project, _store_receipts(project, form, scans, at), at
+            get_actor(), project, _store_receipts(project, form, scans, at), at, payee=form.read_payee()
         ),
         title=_("更正票据，重新报销"),
         lede=_("不报销的票据，请清空它的各栏。照片不换的，不用再传。"),
         template="execution/purchases/claim.html",
+        may_pay_seller=get_ruleset(project).streamlined,
         files=True,
         claim=claim,
     )
@@ -165,6 +169,8 @@ def settle_purchase(code: str) -> ResponseReturnValue:
     require_project_permission(project, "project.settle")
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     record_version(claim.id)
+    if claim.direct_payee:
+        offer_only_transfer(form.sent_via)
 
     def settle_if_unchanged(at: datetime) -> None:
         """Settle, unless the receipts were replaced after the page was loaded."""
@@ -183,11 +189,14 @@ def settle_purchase(code: str) -> ResponseReturnValue:
         form,
         settle_if_unchanged,
         title=_("报销并决算"),
-        lede=_("提交后余款立即退回，决算公开，不能撤回。"),
+        lede=_("决算即项目的最终支出。提交后余款立即退回，决算公开，不能撤回。"),
         label=_("报销并决算"),
         step="settle",
         template="execution/purchases/settle.html",
         claim=claim,
+        seller_accounts=live_accounts(contractor=award_queries.contractor(claim.direct_payee).id)
+        if claim.direct_payee
+        else {},
         pays_by_hand=bool(release_conditions)
         and not db.session.get_one(Place, project.place_id).uses("bank"),
         unmet=[

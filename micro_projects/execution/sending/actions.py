@@ -140,6 +140,7 @@ def _get_status(payment: PaymentRequest) -> queries.SendingStatus:
 
 
 def _require_valid(payment: PaymentRequest, details: SendingDetails, now: datetime) -> None:
+    require(details.method == "transfer" or not payment.direct_payee, rules.TRANSFER_ONLY)
     rules.require_valid(details, payment.requested_at.astimezone(ZONE).date(), now.astimezone(ZONE).date())
 
 

@@ -21,6 +21,11 @@ NO_DAY = Refusal(
 _METHODS = [SelectChoice(code, _l(label)) for code, label in rules.MANUAL_METHODS.items()]
 
 
+def offer_only_transfer(field: RadioField) -> None:
+    """Remove the ways of paying that would bypass a seller's verified account."""
+    field.choices = [choice for choice in field.choices if choice.value in ("transfer", "later")]
+
+
 class SendingForm(Form):
     """How and when finance paid."""
 

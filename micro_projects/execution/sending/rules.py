@@ -24,6 +24,9 @@ IN_ORDER = Refusal(
     N_("付款单没有交给银行的，请先在“银行业务”里作废它。"),
 )
 WRONG_METHOD = Refusal("sending_method", N_("还没有选择付款方式。"), N_("请选择转账、现金或微信支付。"), 422)
+TRANSFER_ONLY = Refusal(
+    "sending_transfer_only", N_("直接付给商家的款项只能转入已核实的账户。"), N_("请转账后再登记。"), 422
+)
 WRONG_DAY = Refusal(
     "sending_day",
     N_("付出日期要在请款当天（%(first)s）到今天之间。"),

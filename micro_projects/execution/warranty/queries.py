@@ -13,6 +13,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
@@ -74,7 +75,7 @@ def eligible_repairers(project_id: int) -> Sequence[Contractor]:
     current_ids = select(Contract.contractor_id).where(Contract.project_id == project_id)
     other_ids = select(Contract.contractor_id).where(Contract.project_id != project_id)
     query = select(Contractor).where(
-        Contractor.id.not_in(current_ids), Contractor.id.in_(other_ids), Contractor.kind != "staff"
+        Contractor.id.not_in(current_ids), Contractor.id.in_(other_ids), Contractor.kind.not_in(PAYEE_KINDS)
     )
     return db.session.scalars(query.order_by(Contractor.name)).all()
 

@@ -181,7 +181,7 @@ def payments(data: Dataset) -> Iterator[Row]:
                 "number": facts.get("number"),
                 "kind": payment.kind,
                 "contract": contract.seen.facts["number"] if contract else None,
-                "contractor_name": payment.firm.get("name"),
+                "contractor_name": None if facts.get("paid_to_seller") else payment.firm.get("name"),
                 "contractor_credit_code": payment.firm.get("credit_code"),
                 "paid_cny": yuan(payment.paid if "postings" in facts else None),
                 "withheld_cny": yuan(payment.withheld if "postings" in facts else None),
@@ -201,7 +201,7 @@ def payments(data: Dataset) -> Iterator[Row]:
                 ),
                 "sent_on": payment.sending_facts.get("sent_on"),
                 "sent_via": payment.sending_facts.get("sent_via"),
-                "payee_type": _get_payee_type(contract),
+                "payee_type": "seller" if facts.get("paid_to_seller") else _get_payee_type(contract),
             }
         if not data.without_repayments:
             yield from _build_repayment_rows(history)

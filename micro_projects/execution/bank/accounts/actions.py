@@ -13,6 +13,7 @@ from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import matching
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import notifications, queries, refusals, rules
@@ -20,10 +21,15 @@ from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.refusals import HAS_INTEREST
+from micro_projects.execution.purchases import seller_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -74,6 +80,16 @@ def enter_project_account(
     return _store_payee_account(
         by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
     )[0]
+
+
+def enter_seller_account(by: Actor, seller: Contractor, details: AccountDetails, now: datetime) -> None:
+    """Record the account that a claim gives for its seller, unless it is known. The caller checks permission."""
+    details = replace(details, number=rules.digits(details.number))
+    live_accounts = queries.live_accounts(contractor=seller.id)
+    if _find_identical_account(live_accounts, seller.name, details) is None:
+        _store_payee_account(
+            by, seller.name, details, live_accounts, now, contractor_id=seller.id, pledge_id=None
+        )
 
 
 def enter_refund_account(
@@ -172,6 +188,10 @@ def confirm_account(
     people_actions.require_independent_signer(by, now)
     mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
     require(encryption.number_index(heard) == account.number_index, mismatch_error)
+    if isinstance(whose, queries.ContractorInArea):
+        if whose.firm.kind == "seller":
+            _require_independent_check(by, whose.firm, called)
+        _retire_seller_account(by, account, now)
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
     live_accounts = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
     if (previous := live_accounts.get("confirmed")) is not None:
@@ -184,6 +204,27 @@ def confirm_account(
     _notify_verification_result(
         whose, account, build_message(sentence, tail=account.tail, name=account.holder), now
     )
+
+
+def _require_independent_check(by: Actor, seller: Contractor, called: str) -> None:
+    """Raise `Refused` if somebody recused from a seller's project made the call, or answered it."""
+    for claim in seller_queries.list_claims(seller):
+        recused = list_recused_people(claim.project_id) | {claim.requested_by}
+        require(by.id not in recused, HAS_INTEREST)
+        phone = ("phone", matching.mark("phone", called))
+        require(
+            all(phone not in marks for marks in matching.marks_of(recused).values()), refusals.CALLED_CLAIMANT
+        )
+
+
+def _retire_seller_account(by: Actor, account: PayeeAccount, now: datetime) -> None:
+    """Free an account's number from a seller that has since registered as a firm, or was misspelt and never paid."""
+    for owner, other in seller_queries.list_account_owners(account.number_index):
+        if owner.kind != "seller" or other.state != "confirmed" or owner.id == account.contractor_id:
+            continue
+        is_unpaid = all(claim.state == "reversed" for claim in seller_queries.list_claims(owner))
+        if is_unpaid or rules.same_name(owner.name, account.holder):
+            apply_transition(other, PAYEE_ACCOUNT, "replace", by=by, at=now)
 
 
 def refuse_account(
@@ -208,7 +249,7 @@ def _notify_verification_result(
     """Notify the contractor, or the person who entered a refund account, of the verification result."""
     if isinstance(owner, SubjectRow):
         inbox.send_notification([account.person_id], sentence, f"/projects/{owner.code}/sources", now)
-    elif owner.firm.on_paper or owner.firm.kind == "staff":
+    elif owner.firm.on_paper or owner.firm.kind in PAYEE_KINDS:
         page = f"/contractors/{owner.firm.credit_code}"
         inbox.send_notification({account.person_id, owner.firm.person_id}, sentence, page, now)
     else:

@@ -12,7 +12,9 @@ from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 
@@ -73,7 +75,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 
 
 def select_engaged_contractors(there: ColumnElement[bool]) -> Subquery:
-    """Build a subquery of (contractor id, project id, area id, area path) for contracts and repair jobs whose
+    """Build a subquery of (contractor id, project id, area id, area path) for contracts, repairs and sellers whose
     project meets the condition `there`.
     """
     selects = (
@@ -82,4 +84,10 @@ def select_engaged_contractors(there: ColumnElement[bool]) -> Subquery:
         .where(there)
         for model in (Contract, RepairOrder)
     )
-    return union_all(*selects).subquery()
+    sellers = (
+        select(Contractor.id, PaymentRequest.project_id, SubjectRow.place_id, SubjectRow.path)
+        .join_from(SubjectRow, PaymentRequest, PaymentRequest.project_id == SubjectRow.id)
+        .join(Contractor, Contractor.credit_code == PaymentRequest.direct_payee)
+        .where(there, PaymentRequest.state != "returned")
+    )
+    return union_all(*selects, sellers).subquery()

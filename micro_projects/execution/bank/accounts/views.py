@@ -73,6 +73,8 @@ def check_account(credit_code: str) -> ResponseReturnValue:
     require_untied(get_actor().id, contractor.firm.id, now())
     last_phone = queries.last_called(contractor.firm.id)
     form = ContractorCallBackForm(called=last_phone or contractor.firm.phone)
+    if contractor.firm.kind == "seller":
+        form.called.description = _("请自行查找商家的电话（如店面招牌），不要向报销人索要。")
     return handle_bank_form(
         "execution/bank/accounts/check_account.html",
         form,

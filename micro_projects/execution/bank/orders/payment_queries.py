@@ -26,7 +26,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending.models import RefundSending
@@ -124,7 +124,7 @@ def _select_bank_status(payment_id: int) -> Executable:
         .join(Contract, Contract.id == PaymentRequest.contract_id)
         .join(Posting, and_(Posting.voucher_id == PaymentRequest.id, Posting.act.in_(PAID_OUT)))
         .join(debit, and_(debit.id == Posting.debit_id, debit.kind == "paid"))
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .outerjoin(OrderedPayment, ordered)
         .outerjoin(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .outerjoin(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))

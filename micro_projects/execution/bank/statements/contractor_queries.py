@@ -16,7 +16,7 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts.models import Repayment
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest, Recovery
+from micro_projects.execution.payments.models import PAYEE_CODE, AdvanceOwed, PaymentRequest, Recovery
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 
@@ -44,7 +44,7 @@ def _cites_payment_to(contractor_ids: Collection[int], line: BankLine) -> bool:
     query = (
         select(PaymentRequest.id, SubjectRow.code, PaymentRequest.number)
         .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .where(Contractor.id.in_(contractor_ids))
         .where(or_(PaymentRequest.project_id.in_(projects), PaymentRequest.id == (line.returned_id or 0)))
     )

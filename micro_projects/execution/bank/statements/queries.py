@@ -37,7 +37,7 @@ from micro_projects.execution.bank.statements.returned_payment_queries import (
 from micro_projects.execution.bank.statements.returned_payment_queries import sent_out as sent_out
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -55,7 +55,7 @@ def payees(payment_ids: Collection[int]) -> dict[int, int]:
     was_received = exists().where(PaymentReceipt.payment_id == PaymentRequest.id)
     query = (
         select(PaymentRequest.id, Contractor.person_id)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .where(
             PaymentRequest.id.in_(payment_ids),
             PaymentRequest.state != "reversed",

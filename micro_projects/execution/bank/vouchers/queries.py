@@ -21,7 +21,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts.models import Repayment
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
-from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.payments.models import PAYEE_CODE, AdvanceOwed, PaymentRequest
 from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project
@@ -76,7 +76,7 @@ def _select_posted_payments(path: str, since: datetime, until: datetime) -> Exec
         .join(credit, credit.id == Posting.credit_id)
         .join(Project, Project.id == PaymentRequest.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(Contractor, Contractor.credit_code == PAYEE_CODE)
         .where(
             Posting.act.in_((*PAID_OUT, "reverse")),
             starts_with(SubjectRow.path, path),
@@ -177,7 +177,7 @@ def _build_voucher_payment(row: Any, codes: Any) -> PostedPayment:
         f"{prefix}{contractor}：{title}（第{request.number}号请款）",  # zh only
         contractor,
         credit_code,
-        request.invoice_number,
+        "" if request.direct_payee else request.invoice_number,
         _to_money(paid_out),
         _to_money(retention),
         request.kind in KEPT,
