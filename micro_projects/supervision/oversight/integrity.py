@@ -19,6 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.oversight.models import Supervision, Supervisor
 from micro_projects.supervision.oversight.panel.models import PanelVolunteer, SupervisorPanel
+from micro_projects.supervision.oversight.rules import NAMED_TIER
 
 CHECK = "9 three people"
 
@@ -43,7 +44,7 @@ def seats() -> Iterator[Finding]:
     has_panel = exists().where(
         Supervision.project_id == Supervisor.project_id,
         SupervisorPanel.cycle_id == Supervision.panel_id,
-        SupervisorPanel.formed_at.is_not(None),
+        SupervisorPanel.formed_at.is_not(None) | (Supervisor.tier == NAMED_TIER),
     )
     volunteered = exists().where(
         PanelVolunteer.panel_id == SubjectRow.cycle_id, PanelVolunteer.person_id == Supervisor.person_id

@@ -124,6 +124,7 @@ add_check_trigger(
     ),
 )
 # X2: every supervisor must come from a completed draw or, under a formed panel, its volunteers or a council.
+# Only a named member can start while the call for volunteers still runs.
 add_check_trigger(
     "supervisor_drawn",
     "supervisor",
@@ -133,7 +134,8 @@ add_check_trigger(
         "WHERE c.lot_id = NEW.lot_id AND c.person_id = NEW.person_id AND l.drawn_at IS NOT NULL "
         "AND l.subject_id = NEW.project_id AND l.purpose = 'supervisors') "
         "AND NOT EXISTS (SELECT 1 FROM supervision s JOIN supervisor_panel p ON p.cycle_id = s.panel_id "
-        "WHERE s.project_id = NEW.project_id AND NEW.lot_id IS NULL AND p.formed_at IS NOT NULL "
+        "WHERE s.project_id = NEW.project_id AND NEW.lot_id IS NULL "
+        "AND (p.formed_at IS NOT NULL OR NEW.tier = 'named') "
         "AND (EXISTS (SELECT 1 FROM supervisor_panel_volunteer v WHERE v.panel_id = p.cycle_id "
         "AND v.person_id = NEW.person_id AND v.withdrawn_at IS NULL) "
         "OR EXISTS (SELECT 1 FROM role_holding h WHERE h.person_id = NEW.person_id AND h.role = 'council_member')))"

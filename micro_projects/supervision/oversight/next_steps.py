@@ -55,7 +55,7 @@ def _list_call_steps(scope: Scope, calls: Sequence[Any]) -> Iterator[NextStep]:
         is_needed = not call.is_served or call.is_neglected
         if call.draw_at or (call.lot_due_at and call.panel_id in panels):
             yield NextStep("supervision.await_draw", record, AWAIT_DRAW, not_before=call.draw_at)
-        elif scope.now < call.consent_until or not (call.lot_due_at or is_vacant):
+        elif (scope.now < call.consent_until and not call.vacant_since) or not (call.lot_due_at or is_vacant):
             yield NextStep(
                 "supervision.await_volunteers", record, AWAIT_VOLUNTEERS, not_before=call.consent_until
             )

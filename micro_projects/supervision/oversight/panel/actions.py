@@ -23,7 +23,14 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.supervision.oversight import rules as oversight_rules
 from micro_projects.supervision.oversight.models import Supervision
-from micro_projects.supervision.oversight.panel import assignment, messages, queries, rules, volunteering
+from micro_projects.supervision.oversight.panel import (
+    assignment,
+    messages,
+    naming_actions,
+    queries,
+    rules,
+    volunteering,
+)
 from micro_projects.supervision.oversight.panel.models import SupervisorPanel
 from micro_projects.supervision.oversight.supervisors import supervision_actions
 from micro_projects.web.access import permit
@@ -59,6 +66,13 @@ def review_panel(by: Actor, panel: SupervisorPanel, now: datetime) -> None:
     projects = queries.list_unfinished_projects(panel)
     if not projects:
         panel.review_at = None
+        return
+    naming_actions.extend_namings(by, panel, now)
+    if panel.formed_at is None and now < panel.call_until and cycle.pack.streamlined:
+        for project in projects:
+            shortlist = assignment.find_shortlist(panel, project, now, stand_ins=True)
+            assignment.record_vacancy(project, now, has_prospect=shortlist is not None)
+        panel.review_at = panel.call_until
         return
     if panel.formed_at is None and not oversight_queries.lots(panel.cycle_id):
         volunteers = queries.list_volunteers(projects[0], now)

@@ -66,7 +66,7 @@ def replace_supervisor(
         sentence = build_message(messages.LEFT, **build_message_params(project), serving=serving)
         disclose_about(project, "supervision.vacancy", sentence, at=now, facts={"serving": serving})
         if project.state not in rules.FINISHED:
-            if shortlist := find_shortlist(panel, project, now, stand_ins=not serving):
+            if panel.formed_at and (shortlist := find_shortlist(panel, project, now, stand_ins=not serving)):
                 _assign_next(by, panel, project, shortlist, now)
             record_vacancy(project, now)
     panel.review_at = now  # whoever left may now be free for another project
@@ -184,10 +184,13 @@ def add_seat(project: Project, person_id: int, tier: str, now: datetime) -> Supe
     return seat
 
 
-def record_vacancy(project: Project, now: datetime) -> None:
-    """Publish, once, that a project has no supervisor. Its worker cannot claim meanwhile, so has no deadline."""
+def record_vacancy(project: Project, now: datetime, *, has_prospect: bool = False) -> None:
+    """Publish, once, that a project has no supervisor. Its worker cannot claim meanwhile, so has no deadline.
+
+    A project `has_prospect` if somebody will be seated when the call for volunteers ends.
+    """
     call = oversight_queries.supervision(project.id)
-    is_vacant = not oversight_queries.serving(project.id)
+    is_vacant = not has_prospect and not oversight_queries.serving(project.id)
     if not is_vacant and call.vacant_since is None:
         return
     for task in project_queries.list_open_tasks(project.id):

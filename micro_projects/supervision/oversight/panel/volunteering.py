@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -38,5 +39,6 @@ def leave_panel(by: Actor, panel: SupervisorPanel, project: Project, now: dateti
 
 
 def request_review(panel: SupervisorPanel, now: datetime) -> None:
-    """Have the scheduler review the panel as soon as its first call is over."""
-    panel.review_at = max(now, panel.call_until)
+    """Have the scheduler review the panel when its first call is over or, if streamlined, at once."""
+    is_streamlined = cycle_queries.by_id(panel.cycle_id).pack.streamlined
+    panel.review_at = now if is_streamlined else max(now, panel.call_until)

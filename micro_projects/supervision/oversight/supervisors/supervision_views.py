@@ -7,12 +7,14 @@ from typing import Any
 
 from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.inbox.queries import follows
 from micro_projects.community.people.queries import names
 from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.actions import announce_date, can_purchase, uses_receipts
 from micro_projects.kernel.refusal import Refused
@@ -219,8 +221,13 @@ def name_stand_in(code: str) -> ResponseReturnValue:
         form.person.choices = [
             SelectChoice(str(key), name) for key, name in sorted(names(list(candidates)).items())
         ]
+        if len(candidates) == 1 and not form.is_submitted():
+            [form.person.data] = candidates
+        if for_batch := get_ruleset(project).streamlined:
+            form.agreed.label.text = _("本人已经同意，并承诺回避与自己有利害关系的项目。")
         return render_template(
             "supervision/oversight/panel/stand_in.html",
+            for_batch=for_batch,
             project=project,
             form=form,
             is_needed=is_needed,

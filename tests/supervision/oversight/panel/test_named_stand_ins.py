@@ -26,8 +26,14 @@ FORM = "/supervise/stand-in"
 
 @pytest.fixture
 def works(inside, clock, founded):
+    works = approve_project(inside, clock, founded)
+    works.pass_days(5)
+    return works
+
+
+def approve_project(inside, clock, founded, **rules):
     works = SupervisionScenario(inside, clock, founded)
-    works.begin(Ruleset(procedure="simplified", by_kind=True, supervisor_panel=True))
+    works.begin(Ruleset(procedure="simplified", by_kind=True, supervisor_panel=True, **rules))
     works.born(Money.yuan(6_000), "service", "resident01")
     for login, role in ((REVIEWER, "district"), (AUDITOR, "auditor"), (CASHIER, "finance")):
         give_role(works, login, role)
@@ -36,7 +42,6 @@ def works(inside, clock, founded):
         members = queries.council(path, now) | queries.neighbouring_council(path, now)
         free = members - queries.list_barred_by_role(path, now)
         db.session.execute(update(Account).where(Account.person_id.in_(free)).values(closed_at=now))
-    works.pass_days(5)
     return works
 
 
@@ -90,3 +95,22 @@ def test_nobody_is_named_once_a_resident_has_volunteered(works):
         supervision_actions.consent(works.as_(VOLUNTEERS[0]), works.project, now)
     with pytest.raises(Refused, match="no_stand_in_needed"):
         name_member(works, REVIEWER)
+
+
+def test_one_naming_covers_a_streamlined_batch_at_once_and_leaves_the_call_open(inside, clock, founded):
+    works = approve_project(inside, clock, founded, streamlined=True)
+    first = works.project.id
+    second = works.born(Money.yuan(3_000), "goods", "resident02", "添置长椅").project.id
+    name_member(works, REVIEWER)
+    reviewer = works.person(REVIEWER)
+    assert queries.serving(first) == queries.serving(second) == {reviewer}
+
+    own = works.born(Money.yuan(3_000), "goods", REVIEWER, "添置书架").project.id
+    later = works.born(Money.yuan(3_000), "goods", "resident03", "添置花盆").project.id
+    works.pass_days(0.01)
+    assert (queries.serving(own), queries.serving(later)) == (set(), {reviewer})
+
+    with begin_write() as now:
+        supervision_actions.consent(works.as_(VOLUNTEERS[0]), works.project, now)
+    works.pass_days(5)
+    assert queries.serving(first) == {reviewer, works.person(VOLUNTEERS[0])}
