@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import queries
+from micro_projects.supervision.evaluations.actions import needs_public_draw
 
 ANSWERS = 12
 """How many of the drawn residents answer online."""
@@ -39,7 +40,7 @@ def evaluate(
         if n == 0:
             _evaluate_by_telephone(stage, base, caller)
             _evaluate_on_paper(stage, work.code)
-        stage.step("X10", "抽签请来的居民评价", f"{base}/evaluation")
+        stage.step("X10", "受邀的居民评价", f"{base}/evaluation")
     closed_states = ("closed", "closed_with_reservations")
     stage.until(lambda: all(state(stage, w.code) in closed_states for w in works), 40, "projects are closed")
     for work in works:
@@ -51,6 +52,8 @@ def evaluate(
 
 def draw(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: enter the public numbers for the random draws of the projects' evaluators."""
+    with stage.app.app_context():
+        works = [work for work in works if needs_public_draw(project_queries.project(work.code))]
     stage.until(lambda: len(_list_pending_draws(stage, works)) >= len(works), 60, "the lots are prepared")
     while draws := _list_pending_draws(stage, works):
         stage.go(max(stage.clock.at, draws[0].number_due_at + timedelta(hours=12)))

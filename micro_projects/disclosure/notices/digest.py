@@ -152,6 +152,16 @@ def _summarize_items(kind: str, facts: _Facts, items: Sequence[Item]) -> str:
     return str(_("%(total)d件提案中，%(count)d件通过初审", total=len(items), count=count))
 
 
+def _summarize_evaluation(facts: Mapping[str, object]) -> str:
+    """Return the residents' result or, if too few answered, what the participants said."""
+    match facts:
+        case {"answers": int(answers), "yes": int(yes)}:
+            return str(_("%(answers)d人回答，%(yes)d人说问题解决了", answers=answers, yes=yes))
+        case {"participants_asked": int(asked), "participants_satisfied": int(satisfied)}:
+            return str(_("当场问了%(asked)d位参加者，%(satisfied)d位满意", asked=asked, satisfied=satisfied))
+    return str(_("回答的人太少，还不能下结论"))
+
+
 def _summarize_facts(kind: str, facts: _Facts) -> str:
     """Return the headline of any other notice, or nothing if the facts for it are missing."""
     contractor = _read_text(facts.get("contractor") or {}, "name")
@@ -167,10 +177,8 @@ def _summarize_facts(kind: str, facts: _Facts) -> str:
             headline = _("项目通过了验收")
         case "E4", {"paid": int(fen)}:
             headline = _("决算完成，已拨付%(amount)s", amount=Money(fen))
-        case "E5", {"answers": int(answers), "yes": int(yes)}:
-            headline = _("%(answers)d人回答，%(yes)d人说问题解决了", answers=answers, yes=yes)
         case "E5", {"answers": int()}:
-            headline = _("回答的人太少，还不能下结论")
+            headline = _summarize_evaluation(facts)
         case "E6", {"fen": int(fen)}:
             headline = (
                 _("合同变更，金额%(change)s", change=change(Money(fen))) if fen else _("合同变更，金额不变")

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from secrets import SystemRandom
 from typing import NamedTuple
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -18,13 +19,15 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.project import evaluation_actions, parties, task_actions
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.supervision.evaluations import hookspecs, notifications, queries, replacement, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw, EvaluationInvitation
 from micro_projects.supervision.evaluations.rules import Tally
@@ -34,6 +37,18 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 ASKED = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价开始：公开抽签请了%(asked)d位居民回答；名册内的其他居民也可以回答，另外统计。"
+)
+_ALL_INVITED = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价开始：名册上无须回避的%(asked)d位居民全部受邀，没有抽样。"
+)
+_SAMPLE_INVITED = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价开始：系统从%(eligible)d位居民中随机邀请了%(asked)d位，没有使用公开号码。"
+)
+_RESULT_UNDRAWN = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
+)
+_RESULT_UNDRAWN_FEW = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，只有%(answers)d人回答，不作结论。"
 )
 RESULT = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
@@ -131,26 +146,8 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     """
     permit(by, "evaluation.begin", project.place_id, project.path)
     chosen, skipped = _choose_invitees(draw, project.place_id, get_ruleset(project).evaluation_asked)
-    evaluation_actions.begin_evaluation(project, draw.number, by, now)
-    midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
-    evaluation = Evaluation(
-        project_id=project.id,
-        number=draw.number,
-        opens_at=now,
-        closes_at=midnight + timedelta(days=rules.DAYS + 1),
-        asked=len(chosen),
-    )
-    db.session.add(evaluation)
-    db.session.flush()
-    _store_invitations(evaluation, chosen)
-    audit_trail.write_audit_entry(
-        by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen)
-    )
+    evaluation = _open_evaluation(by, project, draw.number, chosen, now)
     params = {"code": project.code, "title": project.title, "number": draw.number}
-    message = build_message(notifications.DRAWN, title=project.title, at=evaluation.closes_at)
-    send_notification(
-        [resident.person_id for resident in chosen], message, notifications.build_answer_url(project), now
-    )
     disclose_about(
         project,
         "evaluation.asked",
@@ -163,6 +160,74 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
             "number": draw.number,
             "until": evaluation.closes_at.isoformat(),
         },
+    )
+    return evaluation
+
+
+def needs_public_draw(project: Project) -> bool:
+    """Return whether this project's respondents are drawn with a public number."""
+    return rules.needs_public_draw(
+        simplified=project.simplified, streamlined=get_ruleset(project).streamlined
+    )
+
+
+def begin_without_draw(by: Actor, project: Project, number: int, now: datetime) -> Evaluation:
+    """Open a small project's evaluation, inviting everybody on a small roll and otherwise a random sample."""
+    permit(by, "evaluation.begin", project.place_id, project.path)
+    require(not needs_public_draw(project), WRONG_STATE)
+    limit = get_ruleset(project).evaluation_asked
+    eligible = queries.population(project, limit + 1).people  # so that "everybody" means the whole roll
+    is_everybody = len(eligible) <= limit
+    people = eligible if is_everybody else SystemRandom().sample(eligible, limit)
+    chosen = queries.list_roll_entries(project.place_id, people)
+    evaluation = _open_evaluation(
+        by, project, number, chosen, now, selection="everybody" if is_everybody else "sample"
+    )
+    params = {"code": project.code, "title": project.title, "number": number, "asked": len(chosen)}
+    message = (
+        build_message(_ALL_INVITED, **params)
+        if is_everybody
+        else build_message(_SAMPLE_INVITED, **params, eligible=len(eligible))
+    )
+    facts = {
+        "asked": len(chosen),
+        "eligible_residents": len(eligible),
+        "everybody_asked": is_everybody,
+        "number": number,
+        "until": evaluation.closes_at.isoformat(),
+    }
+    disclose_about(project, "evaluation.invited", message, at=now, facts=facts)
+    return evaluation
+
+
+def _open_evaluation(
+    by: Actor,
+    project: Project,
+    number: int,
+    chosen: list[queries.DrawnResident],
+    now: datetime,
+    *,
+    selection: str = "",
+) -> Evaluation:
+    """Store an evaluation with its invitees, and notify them."""
+    evaluation_actions.begin_evaluation(project, number, by, now)
+    midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
+    evaluation = Evaluation(
+        project_id=project.id,
+        number=number,
+        opens_at=now,
+        closes_at=midnight + timedelta(days=rules.DAYS + 1),
+        asked=len(chosen),
+        selection=selection,
+    )
+    db.session.add(evaluation)
+    db.session.flush()
+    _store_invitations(evaluation, chosen)
+    audit_trail.write_audit_entry(by, "evaluation.begin", project.ref, now, number=number, asked=len(chosen))
+    text = notifications.INVITED if selection else notifications.DRAWN
+    message = build_message(text, title=project.title, at=evaluation.closes_at)
+    send_notification(
+        [resident.person_id for resident in chosen], message, notifications.build_answer_url(project), now
     )
     return evaluation
 
@@ -246,11 +311,24 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         "open_findings": len(findings),
         "solved_from": ruleset.solved,
     }
+    if made.selection:
+        facts |= {"everybody_asked": made.selection == "everybody", **_build_feedback_facts(project)}
     notice_actions.post_notice(
         by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
     )
     if made.solved is False:
         hookspecs.project_judged_unsolved.emit(project, by, now)
+
+
+def _build_feedback_facts(project: Project) -> dict[str, object]:
+    """Return what a service's participants said on the day. It never enters the verdict."""
+    acceptance = project_queries.acceptance(project.id)
+    if acceptance is None or not acceptance.participants_asked:
+        return {}
+    return {
+        "participants_asked": acceptance.participants_asked,
+        "participants_satisfied": acceptance.participants_satisfied,
+    }
 
 
 def _store_results(
@@ -282,7 +360,7 @@ def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
             evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction
         ),
     }
-    if evaluation.yes is not None and evaluation.answers:
+    if evaluation.yes is not None and evaluation.answers and evaluation.selection != "everybody":
         facts["share_low"], facts["share_high"] = rules.interval(evaluation.yes, evaluation.answers)
     return facts
 
@@ -301,6 +379,10 @@ def result(project: Project, made: Evaluation) -> Sentence:
     params = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
     if made.yes is None or not made.answers:
         text = RESULT_INCONCLUSIVE if get_ruleset(project).evaluation_by_roll else RESULT_FEW
-        return build_message(text, **params, answers=made.answers or 0)
+        return build_message(
+            _RESULT_UNDRAWN_FEW if made.selection else text, **params, answers=made.answers or 0
+        )
+    if made.selection:
+        return build_message(_RESULT_UNDRAWN, **params, answers=made.answers, yes=made.yes)
     low, high = rules.of_ten(made.yes, made.answers)
     return build_message(RESULT, **params, answers=made.answers, yes=made.yes, low=low, high=high)

@@ -45,14 +45,14 @@ def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
         return RoundDisplay(one, title, str(waiting_text), "waiting", _("还没有开始"), open=False)
     if evaluation.closed_at is None:
         text = _("正在问：抽签请了%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
-        if one.draw is None:
+        if one.draw is None and not evaluation.selection:
             text = _("正在问全社区名册上的%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
         return RoundDisplay(one, title, str(text), "running", _("正在评价"), open=now < evaluation.closes_at)
     state, tone = VERDICTS[evaluation.solved]
     return RoundDisplay(
         one,
         title,
-        result(evaluation) if one.draw else _describe_result_without_draw(evaluation),
+        result(evaluation) if one.draw or evaluation.selection else _describe_result_without_draw(evaluation),
         tone,
         _(state),
         open=False,
@@ -82,6 +82,15 @@ def result(made: Evaluation) -> str:
                 "抽签请了%(asked)d人，只有%(answers)d人回答。人数太少，看不出问题解决了没有，所以不公布比例。",
                 asked=made.asked,
                 answers=made.answers or 0,
+            )
+        )
+    if made.selection == "everybody":
+        return str(
+            _(
+                "邀请了全部%(asked)d位居民，%(answers)d人回答，%(yes)d人说问题解决了。",
+                asked=made.asked,
+                answers=made.answers,
+                yes=made.yes,
             )
         )
     low, high = rules.of_ten(made.yes, made.answers)

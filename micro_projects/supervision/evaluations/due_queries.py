@@ -28,10 +28,15 @@ OVER = ("closed", "closed_with_reservations")
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
     """Return (project id, evaluation number, opening time) for evaluations whose population is due to be frozen."""
     candidates = []
-    for project_id, second, in_use_on, pack_json in db.session.execute(*_select_to_draw()):
+    for project_id, second, in_use_on, pack_json, simplified, state in db.session.execute(*_select_to_draw()):
         number = 2 if second else 1
         asks_at = compute_opening_time(in_use_on, pack_json, number)
-        if asks_at - rules.LEAD <= now:
+        streamlined = Ruleset.thawed(pack_json.encode()).streamlined
+        if rules.needs_public_draw(simplified=simplified, streamlined=streamlined):
+            is_due = asks_at - rules.LEAD <= now
+        else:
+            is_due = asks_at <= now and state in ASKED_OF
+        if is_due:
             candidates.append((project_id, number, asks_at))
     return candidates
 
@@ -40,11 +45,11 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
 def _select_to_draw() -> Executable:
     """Build the query for projects in use whose next residents' evaluation has not been prepared.
 
-    Selects project id, whether it is the second evaluation, first day of use and cycle rules.
+    Selects project id, whether it is the second evaluation, first day of use, cycle rules, procedure and state.
     """
     is_second = Project.state.in_(OVER)
     return (
-        select(Project.id, is_second, Project.in_use_on, Cycle.pack_json)
+        select(Project.id, is_second, Project.in_use_on, Cycle.pack_json, Project.simplified, Project.state)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(

@@ -60,7 +60,7 @@ def asked() -> Iterator[Finding]:
         select(SubjectRow.code, Evaluation.number, Evaluation.asked, func.count(EvaluationInvitation.rank))
         .join(SubjectRow, SubjectRow.id == Evaluation.project_id)
         .outerjoin(EvaluationInvitation, EvaluationInvitation.evaluation_id == Evaluation.id)
-        .where(drawn)
+        .where(drawn | (Evaluation.selection != ""))
         .group_by(SubjectRow.code, Evaluation.id, Evaluation.number, Evaluation.asked)
     )
     for code, number, recorded_count, rows in db.session.execute(query):

@@ -22,7 +22,8 @@ from micro_projects.supervision.evaluations.models import EvaluationDraw
 def draws(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation whose population should be frozen."""
     for project_id, number, asks_at in due_queries.to_draw(now):
-        yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - rules.LEAD)
+        lead = rules.LEAD if actions.needs_public_draw(project_queries.by_id(project_id)) else timedelta()
+        yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - lead)
 
 
 def _snapshot_population(due: Due) -> actions.PopulationSnapshot:
@@ -31,10 +32,14 @@ def _snapshot_population(due: Due) -> actions.PopulationSnapshot:
 
 
 def prepare_draw(due: Due, now: datetime, ahead: actions.PopulationSnapshot | None = None) -> None:
-    """Freeze the population and prepare the draw for the due evaluation."""
+    """Freeze the population and prepare the due evaluation's draw or, if it needs none, open it."""
     project_id, number, asks_at = due.key.split(":", 2)
     project = project_queries.by_id(int(project_id))
     require_due(project.state in (due_queries.ACCEPTED if number == "1" else due_queries.OVER))
+    if not actions.needs_public_draw(project):
+        require_due(project.state in ASKED_OF)
+        actions.begin_without_draw(CLOCK_ACTOR, project, int(number), now)
+        return
     actions.prepare_draw(CLOCK_ACTOR, project, int(number), datetime.fromisoformat(asks_at), now, ahead)
 
 

@@ -106,7 +106,7 @@ for table, condition in (
         f"{table}_no_delete", table, when="DELETE", sqlite_if=f"NOT EXISTS ({_REPLACEABLE} AND {condition})"
     )
 never_deleted("evaluation_asked")
-# Only drawn residents can be invited.
+# Only drawn residents can be invited; without a draw, only as many as were published.
 add_check_trigger(
     "evaluation_asked_drawn",
     "evaluation_asked",
@@ -116,7 +116,9 @@ add_check_trigger(
         "JOIN evaluation_draw d ON d.project_id = e.project_id AND d.number = e.number "
         "JOIN lot_place p ON p.lot_id = d.lot_id JOIN roll_entry r ON r.person_id = p.member_id "
         "WHERE e.id = NEW.evaluation_id AND r.id = NEW.entry_id AND p.rank IS NOT NULL "
-        "AND p.rank >= NEW.rank AND NEW.rank <= e.asked)"
+        "AND p.rank >= NEW.rank AND NEW.rank <= e.asked) "
+        "AND NOT EXISTS (SELECT 1 FROM evaluation e JOIN project j ON j.id = e.project_id "
+        "WHERE e.id = NEW.evaluation_id AND e.selection <> '' AND j.simplified AND NEW.rank BETWEEN 1 AND e.asked)"
     ),
 )
 add_check_trigger(

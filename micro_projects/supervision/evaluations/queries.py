@@ -126,6 +126,14 @@ def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list
     return [DrawnResident(*row) for row in db.session.execute(query)]
 
 
+def list_roll_entries(place_id: int, person_ids: Sequence[int]) -> list[DrawnResident]:
+    """Return residents who are invited without a draw, and so have no code, in the order of the roll."""
+    query = select(RollEntry.id, RollEntry.person_id).where(
+        RollEntry.place_id == place_id, RollEntry.person_id.in_(person_ids), RollEntry.removed_at.is_(None)
+    )
+    return [DrawnResident("", *row) for row in db.session.execute(query.order_by(RollEntry.id))]
+
+
 def draw_of(lot_id: int) -> EvaluationDraw | None:
     """Return the evaluation draw that uses this random draw, or None."""
     return db.session.scalar(select(EvaluationDraw).where(EvaluationDraw.lot_id == lot_id))
@@ -275,7 +283,7 @@ def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
 class EvaluationRound(NamedTuple):
     """One evaluation round: its draw and, once it has started, the evaluation.
 
-    Evaluations from before draws were used asked the whole roll and have no draw.
+    A small project's evaluation may have no draw, like those from before draws were used.
     """
 
     draw: EvaluationDraw | None

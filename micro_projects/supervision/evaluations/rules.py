@@ -79,6 +79,11 @@ class Tally(NamedTuple):
     marks: int = 0
 
 
+def needs_public_draw(*, simplified: bool, streamlined: bool) -> bool:
+    """Return whether a project's respondents are drawn with a public number."""
+    return not (simplified and streamlined)
+
+
 def number_due(now: datetime) -> datetime:
     """Return when the next first-of-the-month lottery number is available, for a population frozen at local time
     `now`.

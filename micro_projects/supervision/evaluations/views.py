@@ -32,6 +32,7 @@ def evaluation(code: str) -> str:
         project=project,
         rounds=[display.describe_round(round_, now()) for round_ in rounds],
         viewer=own_status,
+        acceptance=project_queries.acceptance(project.id) if project.kind == "service" else None,
         may_record=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
     )

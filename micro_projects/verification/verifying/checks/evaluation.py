@@ -22,6 +22,8 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
     invited_counts: dict[tuple[str, int], int] = {}
     rulesets: dict[str, dict[str, int]] = {}
     full_samples: dict[str, int] = {}  # of the cycles whose minimum follows the roll
+    undrawn_samples: dict[str, int] = {}  # 0 for a cycle whose rules always require a draw
+    simplified: dict[str, bool] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
@@ -34,10 +36,18 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
                 key: strict_json.number(ruleset, rule) for key, rule in OF_PACK.items() if rule in ruleset
             }
             rulesets[strict_json.text(facts, "cycle")] = thresholds
+            undrawn_samples[strict_json.text(facts, "cycle")] = (
+                strict_json.number(ruleset, "evaluation_asked", 1)
+                if ruleset.get("streamlined") is True
+                else 0
+            )
             if ruleset.get("evaluation_by_roll") is True:
                 full_samples[strict_json.text(facts, "cycle")] = strict_json.number(
                     ruleset, "evaluation_asked", 1
                 )
+            return
+        if entry.kind == "notice.E3":
+            simplified[entry.code.rpartition("-E3")[0]] = strict_json.mapping(facts).get("simplified") is True
             return
         if entry.kind == "lot.drawn":
             if strict_json.text(facts, "purpose") == rules.PURPOSE:
@@ -51,6 +61,12 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
             drawn = strict_json.texts(facts, "drawn")
             invited_counts[entry.code, number] = len(drawn)
             yield from _check_invitees(entry, drawn, orders.get(strict_json.text(facts, "lot")))
+        elif entry.kind == "evaluation.invited":
+            invited_counts[entry.code, number] = strict_json.number(facts, "asked")
+            is_small = simplified.get(entry.code, True)
+            yield from _check_undrawn(
+                entry, undrawn_samples.get(entry.code.rpartition("-")[0]) if is_small else 0
+            )
         else:
             project = entry.code.rpartition("-E5")[0]
             yield from _check_result(entry, invited_counts.get((project, number)))
@@ -58,7 +74,25 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
                 yield from _check_thresholds(entry, rulesets[cycle], full_samples.get(cycle))
         yield Checked(1)
 
-    yield from check_each_entry(case, check_entry, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
+    kinds = ["lot.drawn", "evaluation.asked", "evaluation.invited", "notice.C1", "notice.E5"]
+    if any(case.of("evaluation.invited")):
+        kinds.append("notice.E3")
+    yield from check_each_entry(case, check_entry, *kinds)
+
+
+def _check_undrawn(entry: Entry, sample: int | None) -> Iterator[ReportLine]:
+    """Check that the rules allowed inviting `sample` residents without a draw, and that no fewer were invited."""
+    if sample is None:
+        yield report_unchecked(entry.where, "not_prepared")
+        return
+    asked = strict_json.number(entry.facts, "asked")
+    eligible = strict_json.number(entry.facts, "eligible_residents")
+    if not sample:
+        yield fault(entry.where, "not_the_first")
+    elif asked != min(sample, eligible):
+        yield fault(entry.where, "other_rule", what="asked", said=asked, right=min(sample, eligible))
+    elif (said := strict_json.flag(entry.facts, "everybody_asked")) != (asked == eligible):
+        yield fault(entry.where, "other_rule", what="everybody_asked", said=int(said), right=int(not said))
 
 
 def _check_invitees(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
@@ -98,7 +132,8 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
     )
     if tally.answers > published or tally.yes > tally.answers or strict_json.flag(facts, "good") != good:
         yield fault(entry.where, "judged")
-    if not hidden and tally.answers:
+    fields = strict_json.mapping(facts)
+    if not hidden and tally.answers and ("share_low" in fields or fields.get("everybody_asked") is not True):
         low, high = rules.interval(min(tally.yes, tally.answers), tally.answers)
         if (low, high) != (strict_json.number(facts, "share_low"), strict_json.number(facts, "share_high")):
             yield fault(entry.where, "other_interval", low=low, high=high)

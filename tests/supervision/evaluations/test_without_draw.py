@@ -1,0 +1,42 @@
+"""A small project's evaluation needs no public number and no step by staff."""
+
+import pytest
+
+from builders.money_checks import assert_records_are_sound
+from builders.projects import Works
+from builders.purchases import ProjectForms
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.evaluations import queries
+from micro_projects.web.transactions import begin_write
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+def test_large_roll_is_sampled_by_the_scheduler_both_times(inside, clock, founded, tmp_path):
+    works = Works(inside, clock, founded)
+    works.begin(Ruleset(procedure="simplified", by_kind=True, streamlined=True, evaluation_asked=20))
+    works.oversee()
+    forms = ProjectForms(works.born(Money.yuan(6_000), "service"))
+    with begin_write():
+        works.project.simplified = True  # the builder skips the screening that decides this
+    forms.record_purchase()
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    works.pass_days(14)
+    forms.submit("finance", "/purchase/settle")
+    assert queries.newest(works.project.id) is None
+    works.pass_days(17)
+    invited = {actor.id for actor in works.drawn()}
+    assert len(invited) == 20
+    assert invited < set(queries.population(works.project, 21).people)
+
+    works.answered(9, 1).pass_days(16)
+    page = forms.open("", "/evaluation").text
+    assert page.index("10人回答，9人说解决了") < page.index("问了30人，28人满意")
+    assert "不能重算名单" in page
+    assert "抽签" not in page
+    assert works.project.state == "closed"
+    assert_records_are_sound(works, tmp_path)
+    works.pass_days(320)
+    assert (queries.newest(works.project.id).number, works.lots()) == (2, [])
