@@ -21,10 +21,10 @@ NAMELESS = {
     "verify": N_("核实节点"),
     "rectify": N_("整改不合格的项目"),
     "reinspect": N_("复验整改过的项目"),
-    "verify_payment": N_("核对请款"),
-    "release_payment": N_("拨付请款"),
+    "verify_payment": N_("核对付款申请"),
+    "release_payment": N_("拨付付款申请"),
     "confirm_reversal": N_("确认付款已经冲回"),
-    "request_again": N_("重新请款"),
+    "request_again": N_("重新申请付款"),
 }
 """Labels for tasks whose usual label includes an item's name; log facts carry that name separately."""
 KINDS = (
@@ -139,14 +139,14 @@ KINDS = (
     ),
     DisclosureKind(
         "project.milestone_submitted",
-        N_("节点提交"),
-        N_("提交节点时公开；此后等待查验的时间不算逾期。"),
+        N_("完成情况提交"),
+        N_("提交完成情况时公开；此后等待查验的时间不算逾期。"),
         "project.deliver",
     ),
     DisclosureKind(
         "project.milestone",
-        N_("节点核实"),
-        N_("节点核实后公开进度。"),
+        N_("完成情况核实"),
+        N_("完成情况核实后公开进度。"),
         "project.verify",
         days="verify_days",
     ),
@@ -178,7 +178,7 @@ KINDS = (
     DisclosureKind(
         "project.acceptance_requested",
         N_("验收申请"),
-        N_("承接单位申请验收时公开。"),
+        N_("申请验收时公开。"),
         "project.request_acceptance",
     ),
     DisclosureKind(
@@ -232,7 +232,7 @@ KINDS = (
     DisclosureKind(
         "project.delivered",
         N_("场次和到货"),
-        N_("提交节点时公开服务的场次和参加人数，或货物的到货日期和数量。"),
+        N_("提交完成情况时公开服务的场次和参加人数，或货物的到货日期和数量。"),
         "project.deliver",
     ),
     DisclosureKind(

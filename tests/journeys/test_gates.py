@@ -192,7 +192,7 @@ def check_contract_gates(stage: Stage, first: str) -> executing.Work:
     executing.contract(stage, [work])
     early = {"what": "milestone:1", "amount": work.parts[0].plain(), "number": "X1"}
     path = f"/projects/{first}/payments/new"
-    assert_page_contains(submit_expecting_refusal(stage, work.contractor, path, path, **early), "请款")
+    assert_page_contains(submit_expecting_refusal(stage, work.contractor, path, path, **early), "申请付款")
     stage.pass_days(10)
     _verify_milestone(stage, work)
     return work

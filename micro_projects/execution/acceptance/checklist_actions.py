@@ -37,7 +37,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 RECTIFY = N_("项目%(code)s“%(title)s”验收有%(count)d项不合格，要整改：%(items)s。")
-RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改，监督员复验合格并会签。")
+RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改，监督员复验合格并签署。")
 
 
 @dataclass(frozen=True, slots=True)

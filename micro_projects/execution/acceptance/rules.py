@@ -105,7 +105,7 @@ TURNS = {
     "passed": N_("合格"),
     "not_applicable": N_("不适用"),
     "failed": N_("不合格"),
-    "answered": N_("承接单位整改"),
+    "answered": N_("提交整改"),
 }
 """Labels for the kinds of entry in an item's history."""
 

@@ -120,7 +120,7 @@ def request_acceptance(code: str) -> ResponseReturnValue:
         submit_request,
         title=_("申请验收"),
         step="request_acceptance",
-        lede=_("监督员会到现场逐项查看并会签，街道确认后公示。"),
+        lede=_("监督员会到现场逐项查看并签署，街道确认后公示。"),
         label=_("申请验收"),
         files=True,
     )
@@ -193,7 +193,7 @@ def fail_item(code: str, number: int) -> ResponseReturnValue:
         lambda at: checklist_actions.fail(get_actor(), project, number, _read_fault(project, form, at), at),
         title=_("不合格：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
-        lede=_("写明哪里不行，拍一张照片。承接单位改好后，只复验这一项。"),
+        lede=_("请写明哪里不合格。整改后只复验这一项。"),
         label=_("保存这一项"),
         files=True,
         back=url_for("projects.cosign", code=code),
@@ -214,6 +214,8 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
     form = ReinspectionForm()
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     history = acceptance_queries.history(item.id)
+    if item.pictured:
+        form.photo.description = _("还不合格的必须附照片，会公开。")
     record_version(f"{item.id} {len(history)}")
 
     def record_reinspection(at: datetime) -> None:
@@ -331,7 +333,12 @@ def reject(code: str) -> ResponseReturnValue:
     project = queries.project(code)
     form = RejectForm()
     items = queries.check_items(_require_latest_acceptance(project).id)
-    form.number.choices = [SelectChoice(item.number, _(item.text)) for item in items]
+    form.number.choices = [
+        SelectChoice(
+            item.number, _("%(item)s（须附照片）", item=_(item.text)) if item.pictured else _(item.text)
+        )
+        for item in items
+    ]
     form.number.choices.append(SelectChoice(0, _("清单以外的问题")))
     return handle_project_form(
         project,
@@ -342,7 +349,9 @@ def reject(code: str) -> ResponseReturnValue:
         ),
         title=_("退回整改"),
         states=("acceptance", "rectifying"),
-        lede=_("选出不合格的一项，写明要改什么，会公开。承接单位改好后由监督员复验。"),
+        lede=_("选出不合格的一项，写明要改什么，会公开。整改后由监督员复验。"),
         label=_("退回整改"),
+        template="execution/acceptance/reject.html",
+        may_need_photo=any(item.pictured for item in items),
         files=True,
     )

@@ -96,7 +96,7 @@ ACCOUNT_CLOSED = Refusal(
 ALL_SHOWN = Refusal(
     "order_all_shown",
     N_("这张付款单里的款，银行都已经付出，没有要付的了。"),
-    N_("付出的日期见各笔请款的页面。"),
+    N_("付出的日期见各笔付款申请的页面。"),
 )
 SHOWN_OR_GONE = Refusal(
     "shown_or_gone",
@@ -154,7 +154,7 @@ NOT_SHOWN = Refusal(
     N_("对账单一般每月导入一次；已经到账的，可以等核对后再确认。"),
 )
 NO_RECEIPT = Refusal(
-    "no_receipt", N_("承接单位还没有确认收款，没有收据可以打印。"), N_("请承接单位登录后在请款页确认。"), 404
+    "no_receipt", N_("承接单位还没有确认收款，没有收据可以打印。"), N_("请承接单位登录后在付款页确认。"), 404
 )
 NO_RECEIPT_OF_RETURNED = Refusal(
     "no_receipt", N_("这笔款已经退回，没有收据可以打印。"), N_("请查看付款页上的最新进展。"), 404

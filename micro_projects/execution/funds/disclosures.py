@@ -91,8 +91,8 @@ KINDS = (
     ),
     DisclosureKind(
         "money.contract",
-        N_("合同公开"),
-        N_("签订合同时公开金额、单位、节点、付款安排和分录。"),
+        N_("支出安排"),
+        N_("签订合同或凭票报销时，公开金额、经办方和付款安排。"),
         "project.contract",
     ),
     DisclosureKind(

@@ -84,7 +84,7 @@ class _InvoiceNumberValidator:
 class RequestPayment(Form):
     """The contractor's payment request: purpose, amount and invoice."""
 
-    what = RadioField(_l("请款事项"), [require_choice()])
+    what = RadioField(_l("付款事项"), [require_choice()])
     invoice = InvoiceField(_l("发票"))
     amount = MoneyField(_l("金额"), [required()])
     issuer = StringField(
@@ -95,7 +95,7 @@ class RequestPayment(Form):
     number = StringField(
         _l("发票号码"),
         [_InvoiceNumberValidator(), at_most(200)],
-        description=_l("一张发票只用于一笔请款，发票金额就是请款金额；分几次付的，每次另开发票。"),
+        description=_l("一张发票只用于一笔付款申请，发票金额就是申请金额；分几次付的，每次另开发票。"),
     )
     issued_on = DateField(_l("开票日期"), [Optional()])
     tax = MoneyField(_l("税额"), [Optional()], description=_l("免税的填0。"))

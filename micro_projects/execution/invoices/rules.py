@@ -27,8 +27,8 @@ OTHER_NUMBER = Refusal(
 )
 OTHER_SUM = Refusal(
     "invoice_other_sum",
-    N_("电子发票的价税合计是%(total)s，请款金额是%(amount)s，两个数要一样。"),
-    N_("请按发票改请款金额；金额开错的，请重开发票。分几次付的，每次另开一张。"),
+    N_("电子发票的价税合计是%(total)s，申请金额是%(amount)s，两个数要一样。"),
+    N_("请按发票改申请金额；金额开错的，请重开发票。分几次付的，每次另开一张。"),
     422,
 )
 OTHER_DETAILS = Refusal(
@@ -51,11 +51,13 @@ BEFORE_MENDING = Refusal(
     422,
 )
 TAX_TOO_HIGH = Refusal("invoice_tax", N_("税额不能比发票金额还大。"), N_("请照发票核对税额。"), 422)
-KNOWN = Refusal("invoice_details_known", N_("这张发票已经登记过。"), N_("填错了的，请在这笔请款的页面更正。"))
+KNOWN = Refusal(
+    "invoice_details_known", N_("这张发票已经登记过。"), N_("填错了的，请在这笔付款申请的页面更正。")
+)
 NOT_TYPED = Refusal(
     "invoice_not_typed",
     N_("这张发票的开票日期和税额不是人工填写的，没有可以更正的。"),
-    N_("请回到这笔请款的页面查看。"),
+    N_("请回到这笔付款申请的页面查看。"),
 )
 
 
@@ -124,5 +126,5 @@ def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
     """
     if any(body.matches(buyer) for body in bodies):
         return Condition(True, N_("发票的购买方是付款单位。"))
-    text = N_("发票的购买方不是付款单位（%(payer)s），暂不能付款。请退回这笔请款，重开发票。")
+    text = N_("发票的购买方不是付款单位（%(payer)s），暂不能付款。请退回这笔付款申请，重开发票。")
     return Condition(False, text, {"payer": bodies[0].name}, "contractor")

@@ -38,7 +38,7 @@ def complete_invoice(code: str, number: int) -> ResponseReturnValue:
         lambda at: actions.complete(
             get_actor(), project, request, InvoiceDetails(form.issued_on.data, form.tax.data or ZERO), at
         ),
-        title=_("补填第%(n)d号请款的发票", n=number),
+        title=_("补填第%(n)d号付款申请的发票", n=number),
         lede=_(
             "发票%(number)s，金额%(sum)s。请照发票填写。", number=request.invoice_number, sum=request.amount
         ),
@@ -65,7 +65,7 @@ def correct_invoice(code: str, number: int) -> ResponseReturnValue:
         "project.complete_invoice",
         form,
         apply_correction,
-        title=_("更正第%(n)d号请款的发票", n=number),
+        title=_("更正第%(n)d号付款申请的发票", n=number),
         lede=_(
             "发票%(number)s，金额%(sum)s。请照发票填写。", number=request.invoice_number, sum=request.amount
         ),

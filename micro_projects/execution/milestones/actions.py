@@ -49,6 +49,8 @@ from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("项目%(code)s“%(title)s”的节点“%(milestone)s”已经提交，等待查验。")
 DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累计完成%(percent)d%%。")
+_PURCHASE_SUBMITTED = N_("项目%(code)s“%(title)s”已登记完成情况，等待监督员查验。")
+_PURCHASE_DONE = N_("项目%(code)s“%(title)s”的完成情况已经核实。")
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")
 
 
@@ -80,6 +82,8 @@ def deliver(
     evidence_actions.hand_in(evidence)
     task_actions.complete_task(project, "deliver", now, milestone.id)
     message = build_message(SUBMITTED, code=project.code, title=project.title, milestone=milestone.title)
+    if project.purchase:
+        message = build_message(_PURCHASE_SUBMITTED, code=project.code, title=project.title)
     facts = {"days_late": count_days_late(milestone.due_on, now), "milestone": milestone.number}
     disclose(project, "milestone_submitted", message, now, facts)
     if project.paperwork != "works":
@@ -186,6 +190,8 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     message = build_message(
         DONE, code=project.code, title=project.title, milestone=milestone.title, percent=percent
     )
+    if project.purchase:
+        message = build_message(_PURCHASE_DONE, code=project.code, title=project.title)
     facts = {
         "days_late": count_days_late(milestone.due_on, milestone.delivered_at or now),
         "milestone": milestone.number,

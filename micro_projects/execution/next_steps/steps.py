@@ -37,7 +37,7 @@ from micro_projects.web.formatting import ZONE
 
 STOP = N_("议事会没有追认：提请终止，退回资金")
 UNDO = N_("重新表决没有通过：提请终止；只涉及变更的，也可以撤销变更")
-WRONG_BUYER = N_("发票的购买方不对：退回请款，重开发票")
+WRONG_BUYER = N_("发票的购买方不对：退回付款申请，重开发票")
 _UNEARNED_ADVANCE = N_("项目提前结束：退回预付款的付款申请")
 _SELLER_REFUSED = N_("商家账户未通过核实：退回报销单")
 AWAIT_NOTICE = N_("等公示生效")

@@ -52,7 +52,7 @@ from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
 
 PAID = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款），其中质保金%(withheld)s暂扣。")
-PAID_WHOLE = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款）。")
+PAID_WHOLE = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号付款申请）。")
 RETENTION = N_("项目%(code)s“%(title)s”质保期满，退还质保金%(amount)s（第%(number)d号请款）。")
 
 MENDED = N_("项目%(code)s“%(title)s”代修缺陷的费用%(amount)s，从质保金支付（第%(number)d号请款）。")

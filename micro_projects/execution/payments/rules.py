@@ -94,9 +94,9 @@ def different_person(reader: int | None, hands: Sequence[int | None]) -> Conditi
     """
     if reader is not None and reader in hands:
         return Condition(
-            False, N_("您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"), {}, "finance"
+            False, N_("您已经经手过这笔款：申请、核对、拨付要由三个不同的人办理。"), {}, "finance"
         )
-    return Condition(True, N_("请款、核对、拨付由三个不同的人办理。"))
+    return Condition(True, N_("申请、核对、拨付由三个不同的人办理。"))
 
 
 def money_there(amount: Money, left: Money) -> Condition:

@@ -72,7 +72,7 @@ MOVED = {
     "replace": N_("项目%(code)s“%(title)s”要换承接单位，重新邀请报价；没有用完的合同金额留在这个项目。"),
     "return_to_rectify": N_("项目%(code)s“%(title)s”因异议成立，要整改后重新验收。"),
     "accept_again": N_("项目%(code)s“%(title)s”因异议成立，要重新验收。"),
-    "begin_evaluation": N_("项目%(code)s“%(title)s”开始居民评价：抽到的居民来说问题解决了没有。"),
+    "begin_evaluation": N_("项目%(code)s“%(title)s”开始居民评价：请居民说说问题解决了没有。"),
 }
 """Log messages for transitions that no other entry announces."""
 TOLD_BY = {

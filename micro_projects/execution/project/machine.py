@@ -191,7 +191,7 @@ assert VARIATION.states == set(VARIATION_STATES)
 LAPSES = {
     "over_reserve": N_("变更预备金不够了。"),
     "over_cap": N_("追加以后会超过这类项目的上限。"),
-    "over_reduced": N_("要核减的钱已经请款或者付出。"),
+    "over_reduced": N_("要核减的钱已经申请付款或者付出。"),
     "verified_already": N_("节点已经核实，金额不能再变。"),
     "terminated": N_("项目已经终止。"),
 }

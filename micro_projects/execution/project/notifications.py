@@ -22,9 +22,11 @@ INSPECTED = N_("项目“%(title)s”的节点“%(milestone)s”已查验，请
 RETURNED = N_("项目“%(title)s”的节点“%(milestone)s”没有通过，请改好后重新提交。理由：%(reason)s")
 # Earlier wording, listed so that stored notifications are still translated.
 N_("项目“%(title)s”的节点“%(milestone)s”没有通过，理由：%(reason)s请改好后重新提交。")
-PAYMENT_RETURNED = N_("项目“%(title)s”的请款第%(number)d号被退回，理由：%(reason)s")
-PAYMENT_RELEASED = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s。")
-PAYMENT_RELEASED_NET = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s，另有质保金%(withheld)s暂扣。")
+PAYMENT_RETURNED = N_("项目“%(title)s”的第%(number)d号付款申请被退回，理由：%(reason)s")
+PAYMENT_RELEASED = N_("项目“%(title)s”的第%(number)d号付款申请已拨付%(amount)s。")
+PAYMENT_RELEASED_NET = N_(
+    "项目“%(title)s”的第%(number)d号付款申请已拨付%(amount)s，另有质保金%(withheld)s暂扣。"
+)
 REVERSAL_ASKED = N_("项目“%(title)s”第%(number)d号付款说是退回来了，请在%(at)s前查看账户，确认钱到了没有。")
 PAYMENT_REVERSED = N_(
     "项目“%(title)s”第%(number)d号付款%(amount)s被银行退回。请核对收款账户，再请一次款；原来的发票可以再用。"
@@ -37,7 +39,7 @@ FIRM_KEPT = N_("项目“%(title)s”不更换承接单位，合同继续。财�
 GOES_ON = N_("议事会没有同意终止项目“%(title)s”，项目继续。")
 GOES_ON_BY_OFFICE = N_("街道代为决定，没有同意终止项目“%(title)s”，项目继续。")
 WORK_ENDED = N_("项目“%(title)s”已终止，没有做完的工作请不要再做。")
-TO_COSIGN = N_("项目“%(title)s”申请验收，请在%(at)s前到现场查看并会签。")
+TO_COSIGN = N_("项目“%(title)s”申请验收，请在%(at)s前到现场查看并签署。")
 TO_RECTIFY = N_("项目“%(title)s”验收有不合格的项目，请在各自的期限前整改，并附上照片。")
 TO_REINSPECT = N_("项目“%(title)s”的“%(item)s”已整改，请在%(at)s前到现场复验。")
 IMPRESSION_ANSWERED = N_("您说项目“%(title)s”用着有毛病，社区已经答复。")

@@ -185,7 +185,7 @@ TIED_TO_FIRM = Refusal(
 )
 TIED_TO_MENDER = Refusal(
     "tied_to_mender",
-    N_("您与代修的单位有关联，不能核对或拨付它的请款。"),
+    N_("您与代修的单位有关联，不能核对或拨付它的付款申请。"),
     N_("请由另一位有权限的人办理。"),
     403,
 )
@@ -253,8 +253,8 @@ OVER_REDUCED = Refusal(
 # Payments (X7)
 INVOICE_USED = Refusal(
     "invoice_used",
-    N_("发票%(invoice)s已经用在项目%(code)s“%(title)s”的第%(number)d号请款，不能再次请款。"),
-    N_("请核对发票号码；一张发票只能用于一笔请款，在任何项目都一样。分几次付的，每次另开发票。"),
+    N_("发票%(invoice)s已经用在项目%(code)s“%(title)s”的第%(number)d号付款申请，不能再次申请付款。"),
+    N_("请核对发票号码；一张发票只能用于一笔付款申请，在任何项目都一样。分几次付的，每次另开发票。"),
     422,
 )
 INVOICE_MISSING = Refusal("invoice_missing", N_("还没有填写发票号码。"), N_("请照发票上的号码填写。"), 422)
@@ -269,14 +269,14 @@ PAYMENT_BLOCKED = Refusal(
     N_("还不能付款：%(conditions)s"),
     N_("条件齐全后再办；哪一项还没有满足，页面上都有写明。"),
 )
-NOT_PAYABLE = Refusal("not_payable", N_("还不能请款：%(conditions)s"), N_("条件齐全后再提交。"), 422)
+NOT_PAYABLE = Refusal("not_payable", N_("还不能申请付款：%(conditions)s"), N_("条件齐全后再提交。"), 422)
 WITH_FINANCE = Refusal(
-    "with_finance", N_("这笔请款已经核对，现在只有财务能退回。"), N_("发现有错的，请马上告诉财务。"), 403
+    "with_finance", N_("这笔付款申请已经核对，现在只有财务能退回。"), N_("发现有错的，请马上告诉财务。"), 403
 )
 NOT_RELEASED = Refusal(
     "not_released",
     N_("这笔款没有拨付，或者已经冲回，不用再办。"),
-    N_("请查看付款页上的最新进展；还在办理的请款有错，可以在那里退回。"),
+    N_("请查看付款页上的最新进展；还在办理的付款申请有错，可以在那里退回。"),
 )
 REVERSAL_OPEN = Refusal("reversal_open", N_("这笔款已经在办冲回。"), N_("请等另一个人确认钱已经回到账上。"))
 ORDERED_ANEW = Refusal(
@@ -291,7 +291,7 @@ ORDERED_ANEW = Refusal(
 NO_REVERSAL = Refusal("no_reversal", N_("没有等着确认的冲回。"), N_("请查看付款页上的最新进展。"))
 REVERSAL_SAME_PERSON = Refusal(
     "reversal_same_person",
-    N_("提出冲回的人、拨付的人和请款的人，都不能来确认冲回。"),
+    N_("提出冲回的人、拨付的人和申请付款的人，都不能来确认冲回。"),
     N_("请由另一位财务或街道专员确认。"),
     403,
 )
@@ -316,7 +316,7 @@ RETENTION_GONE_AND_CONFIRMED = Refusal(
 RETENTION_PROMISED = Refusal(
     "retention_promised",
     N_("这笔款留下的质保金%(withheld)s里，有的已经留给了代修的单位，不能冲回。"),
-    N_("退回的钱请先在银行流水里写明它是什么；代修的单位过期不请款的，可以再办。"),
+    N_("退回的钱请先在银行流水里写明它是什么；代修的单位过期不申请付款的，可以再办。"),
 )
 PARTLY_RECOVERED = Refusal(
     "partly_recovered",
@@ -336,20 +336,20 @@ ACCEPTANCE_EARLY = Refusal(
 )
 NOT_COSIGNED = Refusal(
     "not_cosigned",
-    N_("监督员还没有在验收单上会签。"),
-    N_("请等监督员会签；逾期会由下一位监督员办理，并公开。"),
+    N_("监督员还没有签署验收单。"),
+    N_("请等监督员签署；逾期会由下一位监督员办理，并公开。"),
 )
-ALREADY_COSIGNED = Refusal("already_cosigned", N_("验收单已经会签。"), N_("请等街道专员确认。"))
+ALREADY_COSIGNED = Refusal("already_cosigned", N_("验收单已经签署。"), N_("请等街道专员确认。"))
 # Settlement (X9)
 PAYMENTS_OPEN = Refusal(
     "payments_open",
-    N_("还有%(open)d笔请款没有办完，这一步还不能办。"),
-    N_("请先拨付或退回这些请款。"),
+    N_("还有%(open)d笔付款申请没有办完，这一步还不能办。"),
+    N_("请先拨付或退回这些付款申请。"),
 )
 WORK_UNPAID = Refusal(
     "work_unpaid",
     N_("已核实的节点还有%(amount)s没有付清，不能办理。"),
-    N_("请先由承接单位请款并拨付。"),
+    N_("请先由承接单位申请付款并拨付。"),
 )
 # Termination
 NO_MOTION = Refusal("no_motion", N_("议事会还没有通过终止这个项目的动议。"), N_("请等议事会会议表决。"))

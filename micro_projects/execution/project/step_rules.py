@@ -17,7 +17,7 @@ OBSTACLES = {
     "vote_void": refusals.VOTE_VOID.why,
     "vote_reversed": refusals.VOTE_REVERSED.why,
     "correction_open": refusals.CORRECTION_OPEN.why,
-    "open_payments": N_("还有请款没有办完。"),
+    "open_payments": N_("还有付款申请没有办完。"),
     "unverified": N_("还有节点没有核实。"),
     "frozen": N_("这个项目的钱被冻结，解冻以前一分钱也不能动"),
     "urgent_notice": urgent_rules.PAYMENT_HELD,
@@ -147,8 +147,8 @@ LABELS = WAITS | {
     "cosign": N_("逐项验收"),
     "settle": N_("办理决算"),
     "replace_finance": N_("决定要不要更换承接单位"),
-    "ask_rest": N_("请款，核实过的工作照付"),
-    "mend": N_("代修缺陷，修好后请款"),
+    "ask_rest": N_("申请付款，核实过的工作照付"),
+    "mend": N_("代修缺陷，修好后申请付款"),
 }
 """Each task, worded as something to do."""
 

@@ -7,7 +7,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 PAPERS = {
     "quote": N_("报价单"),
     "deliver": N_("节点完成材料"),
-    "request_payment": N_("请款单"),
+    "request_payment": N_("付款申请单"),
     "claim_receipts": N_("报销单"),
     "request_acceptance": N_("验收申请"),
     "mend_item": N_("整改说明"),

@@ -29,7 +29,7 @@ TRANSFER_ONLY = Refusal(
 )
 WRONG_DAY = Refusal(
     "sending_day",
-    N_("付出日期要在请款当天（%(first)s）到今天之间。"),
+    N_("付出日期要在申请当天（%(first)s）到今天之间。"),
     N_("请照回单或收条填写；还没有付的，付了再登记。"),
     422,
 )
@@ -54,7 +54,7 @@ NOT_ON_HOLD = Refusal("payment_not_on_hold", N_("这笔款没有暂缓付出。"
 UNEARNED = Refusal(
     "advance_unearned",
     N_("这笔预付款没有全部挣得，不能再付。"),
-    N_("请财务撤回这笔款；挣得的部分，承接单位可以重新请款。"),
+    N_("请财务撤回这笔款；挣得的部分，承接单位可以重新申请付款。"),
 )
 
 

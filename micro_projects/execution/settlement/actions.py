@@ -200,7 +200,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
 
 
 PAID = N_("核实的工作都已付清。")
-STAYS = N_("没有请款的单位已经过了期限：它的钱留着，随时可以请，不影响决算。")
+STAYS = N_("没有申请付款的单位已经过了期限：它的钱留着，随时可以请，不影响决算。")
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,7 +219,9 @@ def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: da
     unclaimed = Money.sum(claims.get_overdue_claims(project, now).values())
     due = unpaid(project) - penalty - unclaimed
     base_conditions = [
-        Condition(open_count == 0, N_("没有还没办完的请款。"), refusals.PAYMENTS_OPEN, {"open": open_count}),
+        Condition(
+            open_count == 0, N_("没有还没办完的付款申请。"), refusals.PAYMENTS_OPEN, {"open": open_count}
+        ),
         Condition(due <= ZERO, STAYS if unclaimed else PAID, refusals.WORK_UNPAID, {"amount": due}),
     ]
     if project.purchase:

@@ -11,7 +11,7 @@ KINDS = (
     DisclosureKind(
         "project.rectified",
         N_("整改合格"),
-        N_("不合格的项目全部整改、复验合格并会签时公开。"),
+        N_("不合格的项目全部整改、复验合格并签署时公开。"),
         "project.cosign",
     ),
     DisclosureKind(

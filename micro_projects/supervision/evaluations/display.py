@@ -44,7 +44,7 @@ def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
         )
         return RoundDisplay(one, title, str(waiting_text), "waiting", _("还没有开始"), open=False)
     if evaluation.closed_at is None:
-        text = _("正在问：抽签请了%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
+        text = _("正在问：邀请了%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
         if one.draw is None and not evaluation.selection:
             text = _("正在问全社区名册上的%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
         return RoundDisplay(one, title, str(text), "running", _("正在评价"), open=now < evaluation.closes_at)
@@ -79,7 +79,7 @@ def result(made: Evaluation) -> str:
     if made.yes is None or not made.answers:
         return str(
             _(
-                "抽签请了%(asked)d人，只有%(answers)d人回答。人数太少，看不出问题解决了没有，所以不公布比例。",
+                "邀请了%(asked)d人，只有%(answers)d人回答。人数太少，看不出问题解决了没有，所以不公布比例。",
                 asked=made.asked,
                 answers=made.answers or 0,
             )
@@ -96,7 +96,7 @@ def result(made: Evaluation) -> str:
     low, high = rules.of_ten(made.yes, made.answers)
     return str(
         _(
-            "每10人里约有%(low)d到%(high)d人说问题解决了（抽签请了%(asked)d人，%(answers)d人回答，%(yes)d人说解决了）。",
+            "每10人里约有%(low)d到%(high)d人说问题解决了（邀请了%(asked)d人，%(answers)d人回答，%(yes)d人说解决了）。",
             low=low,
             high=high,
             asked=made.asked,

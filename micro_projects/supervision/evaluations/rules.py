@@ -30,7 +30,7 @@ CHANNELS = {
     "web": N_("自己在网上答"),
     "phone": N_("工作人员打电话"),
     "paper": N_("纸质问卷"),
-    "counter": N_("在窗口当面答"),
+    "counter": N_("当面回答"),
 }
 MIN_ANSWERS = 5
 """Below this, a published share could show who answered what, however small the roll."""
@@ -64,7 +64,7 @@ NOT_YOUR_CALL = Refusal(
 OTHER_CALL = Refusal(
     "other_call",
     N_("那一页上的居民已经换成下一位，刚才填的没有记下。"),
-    N_("现在要打的是这一页上的居民；前一位的回答，请从“录入问卷、窗口的回答”录入。"),
+    N_("现在要打的是这一页上的居民；前一位的回答，请从“录入问卷或当面的回答”录入。"),
 )
 NOTHING_TO_PRINT = Refusal(
     "no_slips", N_("没有要印的问卷。"), N_("抽到的居民都已经回答；或者评价还没有开始。")

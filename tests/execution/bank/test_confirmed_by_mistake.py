@@ -113,7 +113,7 @@ def test_contractor_sees_failed_payment_message_until_reordered(bank: Bank) -> N
     create_and_send_order(bank, [code])
     mark_unpaid(bank, 1, code)
     page_text = pages.read("contractor1", "/payments/1")
-    assert ("没有付成" in page_text, "不用重新请款" in page_text, "还没有交给银行" in page_text) == (
+    assert ("没有付成" in page_text, "不用重新申请付款" in page_text, "还没有交给银行" in page_text) == (
         True,
         True,
         False,
@@ -121,7 +121,7 @@ def test_contractor_sees_failed_payment_message_until_reordered(bank: Bank) -> N
     assert "网银里看到退回" not in page_text
     create_and_send_order(bank, [code])
     page_text = pages.read("contractor1", "/payments/1")
-    assert ("没有付成" in page_text, "不用重新请款" in page_text) == (False, False)
+    assert ("没有付成" in page_text, "不用重新申请付款" in page_text) == (False, False)
 
 
 def test_receipt_confirmation_covers_postdated_bank_line(bank: Bank) -> None:
@@ -187,6 +187,6 @@ def test_page_of_confirmed_then_returned_payment_advises_reversal(bank: Bank, is
         mark_unpaid(bank, 2, code)
     page_text = pages.read("contractor1", "/payments/1")
     assert ("还没有交给银行" in page_text, "不再交给银行" in page_text) == (False, not is_in_order)
-    assert "冲回以后重新请款" in page_text
+    assert "冲回以后重新申请付款" in page_text
     reverse_payment(bank, 1, "bank")
     assert "不算付给了承接单位" in pages.read("contractor1", "/payments/1")

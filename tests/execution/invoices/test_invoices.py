@@ -124,7 +124,7 @@ def test_invoice_not_matching_claim_is_rejected(works: Works, client: Client) ->
     assert "是乙公司（" in refused(invoices.xml(seller=credit(2), name="乙公司", on=today))
     own = invoices.xml(seller=credit(1), on=today)
     assert "填的是123" in refused(own, number="123")
-    assert "价税合计是¥4,000.00，请款金额是¥3,000.00" in refused(own, amount="3000")
+    assert "价税合计是¥4,000.00，申请金额是¥3,000.00" in refused(own, amount="3000")
     assert "开票日期或者税额" in refused(own, tax="1")
     assert "没有读出电子发票" in refused(b"<a/>")
     assert queries.payments(works.project.id) == []

@@ -164,14 +164,14 @@ def test_replaced_contractors_unclaimed_pay_does_not_block_settlement(works: Wor
     people, base = People(client), f"/projects/{works.code}"
     page = people.get(f"{base}/account")
     assert (
-        "当时已拨付¥11,500.00，质保金¥300.00另存，还有¥4,200.00没有请款、给承接单位留着。没有结余。"
+        "当时已拨付¥11,500.00，质保金¥300.00另存，还有¥4,200.00没有申请付款、给承接单位留着。没有结余。"
         in "".join(page.split())
     )
     assert read_account_amount(page, "换下的青禾2号工程有限公司按核实的工作得") == "¥4,200.00"
     assert read_account_amount(page, "各承接单位一共应得") == "¥16,000.00"
     assert read_account_amount(page, "各承接单位一共已得，含暂扣的质保金") == "¥11,800.00"
     assert read_account_amount(page, "核实了还没有付") == "¥4,200.00"
-    assert "请款，核实过的工作照付" in people.as_("contractor2").get("/desk")
+    assert "申请付款，核实过的工作照付" in people.as_("contractor2").get("/desk")
     pay_over_http(people, works, "contractor2", 4, what="milestone:1", amount="3000", number="B-1")
     refused = people.as_("contractor2").post(
         f"{base}/payments/new", 422, what="advance", issuer=credit(2), amount="1200.01", number="B-2"

@@ -39,7 +39,7 @@ def test_payment_finding_notifies_finance(works: Works, client: Client) -> None:
         before[0] + 1,
         before[1] + 1,
     )
-    assert "第1号请款" in client.get(sent.location).text
+    assert "第1号付款申请" in client.get(sent.location).text
     sign_in(client, "finance")
     assert "发票早就用过。" in client.get(page).text
     assert sent.location in client.get("/desk").text

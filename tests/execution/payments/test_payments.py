@@ -103,7 +103,7 @@ def test_verifier_cannot_release_same_payment(works: Works) -> None:
         )
     verify_payment(works, number)
     assert list_unmet_conditions(works, number, "worker1") == [
-        "您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"
+        "您已经经手过这笔款：申请、核对、拨付要由三个不同的人办理。"
     ]
     assert list_unmet_conditions(works, number, "resident05") == []
     refused("own_work", lambda now: release_payment(works, now, number, "worker1"))

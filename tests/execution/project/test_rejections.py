@@ -31,7 +31,7 @@ def decide_termination_motion(works: Works, outcome: str) -> None:
 def test_returned_request_and_declined_reversal_send_notifications(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 4_000)
     people, base = PageNavigator(client), f"/projects/{works.code}"
-    form = people.as_("worker1").follow(base, "核对第1号请款", "退回")
+    form = people.as_("worker1").follow(base, "核对第1号付款申请", "退回")
     assert WITH_PHONE in people.send(form, status=422, reason=WITH_PHONE).text
     assert "退回理由抬头不对" in people.send(form, reason="抬头不对").text
     assert "被退回，理由：抬头不对" in people.as_("contractor1").get("/letters")

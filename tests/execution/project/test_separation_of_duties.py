@@ -33,8 +33,8 @@ def cosign_acceptance(works: Works) -> None:
 
 
 STEPS = {
-    "release_payment": (request_and_verify_advance, "worker1", "finance", "拨付第1号请款"),
-    "verify_payment": (lambda w: w.requested("advance", 4_000), "contractor1", "worker", "核对第1号请款"),
+    "release_payment": (request_and_verify_advance, "worker1", "finance", "拨付第1号付款申请"),
+    "verify_payment": (lambda w: w.requested("advance", 4_000), "contractor1", "worker", "核对第1号付款申请"),
     "verify": (lambda w: w.delivered(1).inspected(1), SUPERVISOR, "worker", "核实节点“第1步”"),
     "accept": (cosign_acceptance, SUPERVISOR, "officer", "确认验收"),
     "replace_finance": (propose_replacement, "officer", "finance", "决定要不要更换承接单位"),

@@ -53,7 +53,7 @@ def test_replaced_contractor_is_paid_for_work_and_repays_unearned_advance(
     people.post(f"{base}/replace/decision", replace="yes")
     page = people.as_("contractor1").get(base)
     assert "换下的承接单位还没有退回预付款¥2,800.00" in page
-    assert "请款" in page
+    assert "申请付款" in page
     assert "核实过的工作照付" in people.get("/desk")
     pay_over_http(people, works, "contractor1", "milestone:1", "3000", 2)
     assert "核实过的工作照付" not in people.as_("contractor1").get("/desk")
@@ -90,7 +90,7 @@ def test_third_party_repair_is_paid_from_retention(works: Works, client: Client)
     )
     people.post(f"{base}/warranty/mend", **order)
     people.post(f"{base}/warranty/mend", 409, **order)
-    assert "代修缺陷，修好后请款" in people.as_("contractor2").get("/desk")
+    assert "代修缺陷，修好后申请付款" in people.as_("contractor2").get("/desk")
     assert f"{base}/payments/new" in people.get(base)
     assert "代修费，最多¥100.00" in people.get(f"{base}/payments/new")
     repair_option = re.search(r'value="(mending:[0-9]+)"', people.get(f"{base}/payments/new"))

@@ -161,7 +161,7 @@ def test_returned_repair_payment_stays_owed_to_repair_contractor(works: Works, p
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 4), now)
     sentence = db.session.scalars(sa.select(LogEntry.sentence).filter_by(kind="money.reverse")).one()
     assert sentence.endswith("钱还要付给代修的单位。")
-    assert "重新请款" not in Visits(works.app, works.clock).sees("contractor1", "/desk")
+    assert "重新申请付款" not in Visits(works.app, works.clock).sees("contractor1", "/desk")
     works.pass_days(35)
     assert "一直没有请款" not in pages.letters("contractor1")
     assert "被银行退回" in pages.letters("contractor2")

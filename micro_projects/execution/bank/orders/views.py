@@ -131,7 +131,9 @@ def new_order(place: str) -> ResponseReturnValue:
 def _format_payment_label(payment: UnorderedPayment) -> str:
     """Return the checkbox label for a payment or refund: amount, payee, last account digits and project."""
     facts = {"amount": payment.amount, "firm": payment.payee, "tail": payment.tail, "title": payment.title}
-    label = _("%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号请款", n=payment.number, **facts)
+    label = _(
+        "%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号付款申请", n=payment.number, **facts
+    )
     if payment.is_refund:
         label = _("%(amount)s，退给%(firm)s（尾号%(tail)s），%(title)s没有用完的出资", **facts)
     change_note = _("。账户变更还没有核实，仍付到原来的账户") if payment.changing else ""

@@ -182,10 +182,10 @@ def _describe_returned_payment(code: str, number: int, *, was_resent: bool) -> t
     """
     if was_resent:
         instruction = _(
-            "%(code)s第%(n)d号请款退回过；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
+            "%(code)s第%(n)d号付款申请退回过；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
         )
         return instruction, ""
-    instruction = _("%(code)s第%(n)d号请款已退回，请查明原因并冲回这笔付款", code=code, n=number)
+    instruction = _("%(code)s第%(n)d号付款申请已退回，请查明原因并冲回这笔付款", code=code, n=number)
     return instruction, f"/projects/{code}/payments/{number}/reverse"
 
 

@@ -11,7 +11,7 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Unrecovered
 from micro_projects.execution.payments import recovery_queries as payment_recovery_queries
-from micro_projects.execution.payments.models import PaymentRequest, Recovery
+from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest, Recovery
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.oversight.findings.models import Finding
@@ -34,7 +34,7 @@ def list_unrecovered(credit_codes: Collection[str]) -> list[Unrecovered]:
 
     A finding concerns the payee of its payment, or else whoever began to repay it, or else the contractor of the day.
     """
-    payee = select(PaymentRequest.invoice_issuer).where(
+    payee = select(PAYEE_CODE).where(
         PaymentRequest.project_id == Finding.about_id, PaymentRequest.number == Finding.payment
     )
     signers = select(Contractor.credit_code).join(Contract, Contract.contractor_id == Contractor.id)
