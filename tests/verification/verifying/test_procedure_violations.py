@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 import pytest
@@ -11,8 +12,10 @@ from verification.verifying.story import CYCLE, PROJECT, SUBJECT, build_sample_l
 from verification.verifying.test_redacted_facts import facts_of, faults, redact_facts, repeat_entry
 from verification.verifying.test_successor_logs import AT, bundle_logs, successor_log
 
+from micro_projects.community.places.calendar_rules import notice_period
 from micro_projects.kernel import canonical
 from micro_projects.kernel import random_draw as kernel_random_draw
+from micro_projects.verification.verifying.calendars import calendar_of
 
 
 def redraw_with_number(bench: LogBuilder, number: str) -> dict[str, Any]:
@@ -152,6 +155,13 @@ def test_only_rules_already_in_effect_may_skip_their_period(
 def test_only_its_own_batchs_rules_spare_a_notice_the_box_check(ask, waived: bool, code: str) -> None:
     bench = build_sample_log()
     period = facts_of(bench, "notice.D3")["period"]
+    times = notice_period(
+        datetime.fromisoformat(AT), period["days"], calendar_of(facts_of(bench, "calendar.version"))
+    )
+    period |= {
+        f"{name}_at": getattr(times, name).isoformat()
+        for name in ("ends", "gate_confirmed", "gate_unconfirmed")
+    }
     for notice, facts in (
         (f"{CYCLE}B2-C1", {"pack": {"no_objection_box": waived}}),
         (f"{CYCLE}B3-C1", {"pack": {"no_objection_box": not waived}}),
