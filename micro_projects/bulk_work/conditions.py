@@ -15,9 +15,10 @@ from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_cho
 from micro_projects.community.files.forms import UploadField
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.conditions import actions, queries, rules
-from micro_projects.proposals.conditions.forms import RiskForm
+from micro_projects.proposals.conditions import actions, activities, queries, rules
+from micro_projects.proposals.conditions.forms import ActivityRiskForm, RiskForm, suggest_assessor
 from micro_projects.proposals.conditions.risk_actions import assess_risk
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.forms import (
     Form,
@@ -29,16 +30,20 @@ from micro_projects.web.forms import (
 
 ANSWERS = build_choices({"signed": N_("有签字的文件"), "none": N_("不适用")}, N_("暂不登记"))
 ROW_FIELDS = {
-    "risk": ("risk",),
+    "risk": ("risk", "hazard", "precaution"),
     "consent": ("consent", "consent_note", "site", "consent_document"),
     "maintainer": ("maintainer", "maintainer_note", "yearly_cost", "maintainer_document"),
 }
 """The row fields that belong to each condition."""
+_SUGGESTED_NOTES = (*rules.USUAL_REASONS.values(), rules.OWN_SITE)
 ISSUER_NEEDED = Refusal(
     "bulk_issuer_needed",
     N_("没有写明文件由哪个单位出具。"),
     N_("请在表格上方填写单位类别和名称，或者在这一行另填。"),
     422,
+)
+_NOT_AN_ACTIVITY = Refusal(
+    "not_an_activity", N_("只有小额活动可以只回答一个风险问题。"), N_("请改选“采用共同的风险评估”。"), 422
 )
 
 
@@ -73,7 +78,14 @@ class CommitmentForm(DocumentForm):
 class ConditionRow(RowForm):
     """One proposal's conditions. Whatever its own document forms leave empty comes from the shared ones."""
 
-    risk = BooleanField(_l("采用上面的评估"))
+    risk = BooleanField(_l("采用共同的风险评估"))
+    hazard = SelectField(
+        _l("活动有没有风险"),
+        choices=build_choices({**rules.HAZARDS, "shared": N_("采用共同的风险评估")}, N_("暂不登记")),
+        default="",
+    )
+    precaution = ActivityRiskForm.precaution
+    validate_precaution = ActivityRiskForm.validate_precaution
     consent = SelectField(_l("场地同意"), choices=ANSWERS, default="")
     consent_note = TextAreaField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
     site = StringField(_l("哪一处场地"), [at_most(120), reject_personal_numbers])
@@ -94,12 +106,18 @@ class ConditionRow(RowForm):
     validate_maintainer = validate_consent
 
 
+def _shares_risk(form: RowForm) -> bool:
+    """Return whether a row adopts the shared assessment."""
+    hazard = form.data.get("hazard")
+    return bool(hazard == "shared" if hazard else form.data.get("risk"))
+
+
 class BaseConditionTable(ProposalTable):
     """The shared forms, suggestions and saving of a table whose rows are `ConditionRow`s."""
 
     def build_sections(self) -> Mapping[str, Form]:
         """Create one shared form per condition."""
-        self.risk = RiskForm(prefix="risk", meta={"csrf": False})
+        self.risk = RiskForm(prefix="risk", meta={"csrf": False}, who=suggest_assessor(self.by))
         self.documents = {
             "consent": DocumentForm(prefix="consent"),
             "maintainer": CommitmentForm(prefix="maintainer"),
@@ -107,9 +125,23 @@ class BaseConditionTable(ProposalTable):
         forms: dict[str, Form] = {"risk": self.risk, **self.documents}
         return {_(rules.CONDITIONS[kind]): form for kind, form in forms.items()}
 
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load the current texts, for their locations."""
+        self.texts = proposal_queries.versions([proposal.id for proposal in proposals])
+
     def suggest_answers(self, form: RowForm, proposal: Proposal, unanswered: Collection[str]) -> None:
         """Offer "not applicable" where it is allowed, and suggest it where it is usual."""
-        form.suggest(risk="risk" in unanswered)
+        form.suggest(risk="risk" in unanswered, site=self.texts[proposal.id].location)
+        if "consent" in unanswered:
+            form.suggest(consent_note=rules.OWN_SITE)
+        if activities.may_be_activity(proposal, self.cycle.pack):
+            form.suggest(hazard="shared" if "risk" in unanswered else "")
+            is_waived = proposal.kind and "maintainer" in unanswered
+            form.unasked = ("risk", *(ROW_FIELDS["maintainer"] if is_waived else ()))
+        else:
+            form.drop("hazard", "precaution")
+        if proposal.kind not in ("service", "goods") or not self.cycle.pack.by_kind:
+            form.unfolded = ("yearly_cost",)
         # The author may have left the category to screening.
         categories = [proposal.kind] if proposal.kind else KINDS
         for kind in rules.WRITTEN:
@@ -123,15 +155,26 @@ class BaseConditionTable(ProposalTable):
     def save_conditions(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Record each condition that was answered."""
         data = {name: value for name, value in form.data.items() if name not in form.skipped}
-        if data.get("risk"):
+        if data.get("hazard") in rules.HAZARDS:
+            require(activities.is_activity(record, self.cycle.pack), _NOT_AN_ACTIVITY)
+            aspects = rules.build_activity_aspects(data["hazard"], data["precaution"] or "")
+            assess_risk(self.by, record, self.risk.who.data or suggest_assessor(self.by), aspects, now)
+        elif "risk" in data and _shares_risk(form):
             assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
+        # The preview leaves out suggestions that the chosen answer does not use.
+        if data.get("consent") != "signed":
+            form.skipped = (*form.skipped, "site")
+        if data.get("consent") != "none" and data.get("consent_note") in _SUGGESTED_NOTES:
+            form.skipped = (*form.skipped, "consent_note")
         for kind in rules.WRITTEN:
             if data.get(kind) == "none":
                 actions.record_not_applicable(self.by, record, kind, data[f"{kind}_note"] or "", now)
             elif data.get(kind) == "signed":
-                actions.record_promise(self.by, record, self._build_promise(kind, form, now), now)
+                actions.record_promise(self.by, record, self._build_promise(record, kind, form, now), now)
+        if "maintainer" in data:
+            activities.waive_maintenance(self.by, record, now)
 
-    def _build_promise(self, kind: str, form: RowForm, now: datetime) -> actions.Promise:
+    def _build_promise(self, record: Proposal, kind: str, form: RowForm, now: datetime) -> actions.Promise:
         """Combine a row's fields with the shared ones, and attach the signed document."""
         shared = self.documents[kind]
         row_document = form[f"{kind}_document"].form if f"{kind}_document" in form else shared
@@ -147,8 +190,8 @@ class BaseConditionTable(ProposalTable):
             kind,
             fields["party"].data,
             fields["who"].data,
-            conditions="" if note in rules.USUAL_REASONS.values() else note,
-            site=form.data.get("site") or "",
+            conditions="" if note in _SUGGESTED_NOTES else note,
+            site=rules.name_site(form.data.get("site") or "", self.texts[record.id].location),
             yearly_cost=form.data.get("yearly_cost"),
             starts_on=fields["starts_on"].data if "starts_on" in fields else None,
             signed_by=fields["signed_by"].data or "",
@@ -167,7 +210,7 @@ class ConditionTable(BaseConditionTable):
     permission = "proposal.condition"
     record_endpoint = "proposals.conditions"
     columns = (
-        Column(N_("风险评估"), ("risk",)),
+        Column(N_("风险评估"), ("risk", "hazard"), ("precaution",), N_("防范措施")),
         Column(
             N_("场地权利人书面同意"),
             ("consent", "consent_note"),
@@ -185,11 +228,12 @@ class ConditionTable(BaseConditionTable):
     def list_needed_sections(self) -> Iterable[Form]:
         """Require the risk assessment only if a ticked row adopts it."""
         yield from self.documents.values()
-        if any(row.form.data.get("risk") for row in self.selected):
+        if any(_shares_risk(row.form) for row in self.selected):
             yield self.risk
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the unmet conditions. A high risk that awaits its hearing is confirmed on the proposal's own page."""
+        super().load_details(proposals)
         self.missing = {
             proposal_id: {
                 line.kind: line.state
@@ -214,11 +258,13 @@ class ConditionTable(BaseConditionTable):
         unanswered = {kind for kind, state in self.missing[proposal.id].items() if state == "missing"}
         self.suggest_answers(form, proposal, unanswered)
         for kind in ROW_FIELDS.keys() - self.missing[proposal.id]:
-            form.drop(*ROW_FIELDS[kind])
+            form.drop(*(name for name in ROW_FIELDS[kind] if name in form))
         return form
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Record each condition that was answered."""
         data = form.data
-        require(any(data.get(kind) for kind in ROW_FIELDS), EMPTY_ROW)
+        require(
+            "maintainer" in form.unasked or any(data.get(name) for name in (*ROW_FIELDS, "hazard")), EMPTY_ROW
+        )
         self.save_conditions(record, form, now)

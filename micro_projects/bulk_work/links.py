@@ -12,6 +12,7 @@ from sqlalchemy import select, union_all
 
 from micro_projects.bulk_work.approval import ApprovalTable
 from micro_projects.bulk_work.conditions import ConditionTable
+from micro_projects.bulk_work.keeping import KeepingTable
 from micro_projects.bulk_work.notice_posting import PostingTable
 from micro_projects.bulk_work.opinions import OpinionTable
 from micro_projects.bulk_work.prior_review import PriorReviewTable
@@ -31,6 +32,7 @@ TABLES: dict[str, type[BulkTable[Any]]] = {
     "review": PriorReviewTable,
     "opinions": OpinionTable,
     "conditions": ConditionTable,
+    "keeping": KeepingTable,
     "approval": ApprovalTable,
     "posting": PostingTable,
 }

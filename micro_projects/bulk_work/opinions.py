@@ -15,7 +15,7 @@ from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_cho
 from micro_projects.deliberation.discussion.opinions import queries, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
 from micro_projects.deliberation.discussion.opinions.forms import BaseOpinionForm, ItemsField
-from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER, may_speak
+from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER, takes_opinions
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.forms import (
@@ -80,13 +80,10 @@ class OpinionTable(ProposalTable):
     def list_missing(self, proposal: Proposal) -> set[str]:
         """Return the kinds of opinion that the proposal lacks and the user may give now."""
         opinions = self.given.get(proposal.id) or queries.CurrentOpinions(proposal.version)
-        if may_speak(proposal.state) and self.is_officer and opinions.assessed is None:
+        is_open = takes_opinions(proposal.state, proposal.simplified)
+        if is_open and self.is_officer and opinions.assessed is None:
             return rules.KINDS.keys() - opinions.of.keys()
-        return (
-            {"legality"} - opinions.of.keys()
-            if may_speak(proposal.state) or proposal.state == "advanced"
-            else set()
-        )
+        return {"legality"} - opinions.of.keys() if is_open or proposal.state == "advanced" else set()
 
     def is_waiting(self, record: Proposal) -> bool:
         """Return whether an opinion is missing."""
@@ -100,6 +97,9 @@ class OpinionTable(ProposalTable):
         """Ask only for the missing opinions."""
         form = OpinionRow(prefix=proposal.code)
         form.suggest(legality="yes", feasibility="yes")
+        if proposal.simplified:
+            form["items"].accept_total()
+            form["items"].label.text = _("核定价格")
         form.drop(
             *(
                 "items" if kind == "price" else kind

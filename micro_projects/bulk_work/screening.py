@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
-from wtforms import SelectField, StringField
+from wtforms import SelectChoice, SelectField, StringField
 from wtforms.validators import Optional
 
 from micro_projects.bulk_work.conditions import ROW_FIELDS, BaseConditionTable, ConditionRow
-from micro_projects.bulk_work.table import Column, RowForm, build_choices
+from micro_projects.bulk_work.table import NOT_SAVED, Column, Row, RowForm, build_choices
 from micro_projects.cycles.ruleset.definition import KINDS
+from micro_projects.deliberation.discussion.amendments.actions import suggest_merge
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import N_
-from micro_projects.proposals.conditions.rules import ASPECTS, can_record
+from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.proposals.conditions.rules import ASPECTS, HAZARDS, USUAL_REASONS, WRITTEN, can_record
 from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, offer_grounds
 from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.proposals.proposal.rules import LONGEST_TEXT, list_open_fields
 from micro_projects.web.access import may
+from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -39,7 +42,7 @@ class SharedScreeningForm(Form):
         _l("通过的理由"),
         [at_most(LONGEST_TEXT), reject_personal_numbers],
         description=_l("会公开。不通过、不可行的，请在那一行另写理由。"),
-        default="形式要件齐备，不在负面清单之列。",  # zh only
+        default="必填材料齐全，不属于不得使用本资金的事项。",  # zh only
     )
 
 
@@ -52,6 +55,7 @@ class ScreeningRow(ConditionRow):
     ground = ScreenForm.ground
     validate_ground = ScreenForm.validate_ground
     reason = StringField(_l("理由"), [at_most(LONGEST_TEXT), reject_personal_numbers])
+    merge_into = SelectField(_l("建议并入（须提案人同意）"), [Optional()], choices=[])
     kind = SelectField(_l("类别"), [Optional()], choices=build_choices(KINDS, N_("请选择")))
     estimate = EstimateField(_l("估算"), [Optional()])
     price = EstimateField(_l("核定价格（不填按估算）"), [Optional()])
@@ -65,16 +69,34 @@ class ScreeningTable(BaseConditionTable):
 
     title = N_("批量初审")
     introduction = N_(
-        "只看形式要件和负面清单，不评价好坏。适用简易程序的，可行性、价格和表决条件一并登记；没有填的条件以后再补。"
+        "初审只看必填材料是否齐全、是否属于不得使用本资金的事项，不评价好坏。没有填的表决条件可以以后再补。"
     )
     permission = "proposal.screen"
     record_endpoint = "proposals.screening"
     columns = (
-        Column(N_("初审"), ("passed", "feasible"), ("ground", "reason"), N_("依据和理由")),
-        Column(N_("类别和金额"), ("kind", "estimate", "price")),
-        Column(N_("风险和场地"), ("consent", "risk"), ("consent_note", "site"), N_("理由或场地")),
-        Column(N_("管养单位承诺"), ("maintainer",), ("maintainer_note", "yearly_cost"), N_("理由或费用")),
+        Column(
+            N_("初审"),
+            ("passed", "kind", "estimate", "price"),
+            ("feasible", "ground", "reason", "merge_into"),
+            N_("不通过、不可行或重复"),
+        ),
+        Column(
+            N_("风险、场地和维护"),
+            ("hazard",),
+            (
+                "risk",
+                "precaution",
+                "consent",
+                "site",
+                "consent_note",
+                "maintainer",
+                "yearly_cost",
+                "maintainer_note",
+            ),
+            N_("场地、维护和其他说明"),
+        ),
     )
+    rows_first = True
 
     def build_sections(self) -> Mapping[str, Form]:
         """Create the forms for the shared reason and, if the user may record them now, the conditions."""
@@ -97,11 +119,19 @@ class ScreeningTable(BaseConditionTable):
 
     def _is_risk_entered(self) -> bool:
         """Return whether anything was entered in the risk assessment."""
-        fields = [self.risk.who, *(field for aspect in ASPECTS for field in self.risk[aspect])]
-        return any(field.data and field.data != field.default for field in fields)
+        fields = [
+            self.risk.who,
+            self.risk.none_else,
+            *(field for aspect in ASPECTS for field in self.risk[aspect]),
+        ]
+        return any(field.data and field.data != field.object_data for field in fields)
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
-        """Load the grounds for refusal that community staff have noted."""
+        """Load the grounds for refusal that community staff have noted, and what a duplicate could join."""
+        super().load_details(proposals)
+        self.merge_targets = {
+            proposal.code: proposal for proposal in proposals if proposal.state in ("seconded", "screened_in")
+        }
         query = select(Screening).where(Screening.proposal_id.in_(proposal.id for proposal in proposals))
         self.noted_grounds = {row.proposal_id: row.prepared_ground for row in db.session.scalars(query)}
 
@@ -125,7 +155,16 @@ class ScreeningTable(BaseConditionTable):
         ruleset = self.cycle.pack
         offer_grounds(form, ruleset)
         may_be_small = ruleset.procedure == "simplified" and proposal.estimate.fen <= ruleset.simplified_limit
+        form.merge_into.choices = [
+            SelectChoice("", _("不合并")),
+            *(
+                SelectChoice(code, f"{other.number:03d} {other.title}")
+                for code, other in self.merge_targets.items()
+                if other is not proposal
+            ),
+        ]
         wanted = {
+            "merge_into": ruleset.streamlined and len(form.merge_into.choices) > 1,
             "kind": "kind" in open_fields,
             "estimate": "estimate" in open_fields,
             "price": may_be_small and "estimate" not in open_fields,
@@ -134,11 +173,30 @@ class ScreeningTable(BaseConditionTable):
         form.drop(*(name for name, is_wanted in wanted.items() if not is_wanted))
         if may_be_small and self.has_conditions:
             self.suggest_answers(form, proposal, ROW_FIELDS)
+            unusual = [
+                kind for kind in WRITTEN if not (ruleset.by_kind and (kind, proposal.kind) in USUAL_REASONS)
+            ]
+            form.unfolded = (*form.unfolded, *unusual)
             # With a row's own documents, a full page would exceed the limit on form parts.
             form.drop("consent_document", "maintainer_document")
         else:
             form.drop(*_CONDITION_FIELDS)
         return form
+
+    def save(self, now: datetime) -> None:
+        """Screen every ticked row, then make one offer to merge for each proposal that has duplicates."""
+        super().save(now)
+        duplicates: dict[str, list[Row[Proposal]]] = defaultdict(list)
+        for row in self.selected:
+            if code := row.form.data.get("merge_into"):
+                duplicates[code].append(row)
+        for code, rows in duplicates.items():
+            try:
+                suggest_merge(self.by, self.merge_targets[code], [row.record for row in rows], now)
+            except Refused as refused:
+                for row in rows:
+                    row.refusal = format_refusal(refused)
+        require(not any(row.refusal for row in self.rows), NOT_SAVED)
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Screen the proposal. The shared reason never explains a negative finding."""
@@ -151,6 +209,6 @@ class ScreeningTable(BaseConditionTable):
         review_proposal(self.by, record, review, now)
         if not (self.has_conditions and feasible and can_record(record.state, record.simplified)):
             form.skipped = _CONDITION_FIELDS
-        elif not self._is_risk_entered():
+        elif not self._is_risk_entered() and data.get("hazard") not in HAZARDS:
             form.skipped = ROW_FIELDS["risk"]
         self.save_conditions(record, form, now)

@@ -51,6 +51,10 @@ class RowForm(Form):
     version = HiddenField()
     skipped: Sequence[str] = ()
     """Fields that turned out not to apply when the row was saved. The preview leaves them out."""
+    unasked: Sequence[str] = ()
+    """Fields whose answer is known. The page leaves them out, and older clients may still send them."""
+    unfolded: Sequence[str] = ()
+    """Fields that their column folds, but that this row probably needs."""
 
     def drop(self, *names: str) -> None:
         """Remove fields that do not apply to this row's record."""
@@ -105,6 +109,8 @@ class BulkTable(ABC, Generic[Record]):
     needs_preview: ClassVar[bool] = True
     open_sections = 1
     """How many of the shared forms start unfolded."""
+    rows_first: ClassVar[bool] = False
+    """Whether the records must be read before the shared forms can be answered."""
 
     def __init__(self, by: Actor, cycle: Cycle, now: datetime, page: int = 1) -> None:
         """Build the forms: for a page of the waiting records, or for the rows that were submitted."""
@@ -198,7 +204,12 @@ class BulkTable(ABC, Generic[Record]):
 
     def list_columns(self) -> list[Column]:
         """Return the columns in which some row has a field."""
-        used = {field.short_name for row in self.rows for field in row.form}
+        used = {
+            field.short_name
+            for row in self.rows
+            for field in row.form
+            if field.short_name not in row.form.unasked
+        }
         return [column for column in self.columns if used & {*column.fields, *column.folded}]
 
     def list_errors(self) -> list[tuple[str, list[object]]]:

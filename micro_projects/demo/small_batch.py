@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 
-from micro_projects.deliberation.council.summaries.rules import TIME_TO_REVISE
 from micro_projects.demo import proposing
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.pictures import picture
@@ -95,7 +94,6 @@ class SmallBatch:
             f"/proposals/{self.proposals[0]}/discussion", text="赞成，希望提前一天通知老人。", stance="for"
         )
         proposing.see_through(stage, f"{self.code}-D1")
-        stage.go(stage.clock.at + TIME_TO_REVISE)
         page = stage.by("moderator").submit(f"{self.base}/summary", "/summary", text=SUMMARY)
         stage.step("P8", "公开讨论结束，召集人写商议小结", page)
 

@@ -139,7 +139,7 @@ def test_screening_records_conditions_of_proposals_that_stay_simplified(app, sto
     officer.client.confirms = False
     page = officer.press(URL + "screening", SUBMIT, 422, **{"risk-who": "工作站", f"{SECOND}-price": "25000"})
     preview = officer.press(page, SUBMIT, **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS})
-    assert preview.text.count("采用上面的评估") == 1
+    assert preview.text.count("采用共同的风险评估") == 1
     assert "“买音响”的价格超过简易程序的限额¥20,000.00，将按一般程序办理" in preview.text
     assert preview.text.count("表决条件不会保存") == 1
     officer.press(preview, "确认公开")

@@ -10,6 +10,7 @@ from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
+from micro_projects.deliberation.discussion.rules import MERGEABLE
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.prior_review.models import PriorReview
@@ -20,7 +21,7 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
     """Return (id, due time) of open merge offers that have expired or whose proposals have changed or left
     discussion.
     """
-    changed = or_(Proposal.state != "deliberating", Proposal.version != MergePart.version)
+    changed = or_(Proposal.state.not_in(MERGEABLE), Proposal.version != MergePart.version)
     broken = (
         select(MergePart.merge_id)
         .join(Proposal, Proposal.id == MergePart.proposal_id)

@@ -32,7 +32,7 @@ class MergeForm(ProposalTextForm):
     others = StringField(
         _l("与哪些提案合并"),
         [required(_l("请填写至少一个提案编号。")), at_most(200)],
-        description=_l("填写提案编号，多个用逗号隔开，例如 FT-LH-2026-012。"),
+        description=_l("填写提案的序号，多个用逗号隔开，例如 002。"),
         filters=[capitals],
     )
     go_on = SubmitField(_l("提出合并"))

@@ -249,7 +249,7 @@ def _select_visits(place_ids: Sequence[int], now: datetime) -> Executable:
 
 def _iter_merge_steps(scope: Scope) -> Iterator[NextStep]:
     """Yield the unanswered merge offers, which lapse by themselves."""
-    if not list_in_batches(scope, "deliberating"):
+    if not list_in_batches(scope, *rules.MERGEABLE):
         return
     for proposal, is_listed, token, due in db.session.execute(*_select_merge_offers(scope.place_ids)):
         yield assign_to_author(

@@ -9,6 +9,7 @@ from flask import render_template
 from markupsafe import Markup
 
 from micro_projects.deliberation.discussion import page_queries, rules
+from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.deliberation.discussion.comments import display
 from micro_projects.deliberation.discussion.comments.forms import CommentOrQuestionForm
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
@@ -63,6 +64,7 @@ def _render_discussion(
     if form is not None and not context["takes_questions"]:
         form.drop_questions()
     acts_as_author = actor is not None and (authorship.is_author(actor, proposal) or context["may_assist"])
+    may_merge = acts_as_author and amendment_actions.may_merge(proposal)
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "deliberation/discussion/_part.html",
@@ -71,8 +73,8 @@ def _render_discussion(
             errors=[],
             merge_token=overview.said.merge,
             awaits_summary=procedure.awaits_summary(proposal, context["cycle"]),
-            may_amend=acts_as_author and rules.may_speak(proposal.state),
-            may_merge=acts_as_author and proposal.state == "deliberating",
+            may_amend=may_merge or (acts_as_author and rules.may_speak(proposal.state)),
+            may_merge=may_merge,
         )
     )
 

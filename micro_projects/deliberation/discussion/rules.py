@@ -71,6 +71,14 @@ MERGE_LATE = Refusal("merge_late", N_("答复这个合并建议的期限已经�
 REASON_NEEDED = Refusal(
     "reason_needed", N_("不同意合并，要说明理由。"), N_("请写一两句，让别的提案人知道差在哪里。"), 422
 )
+MERGEABLE = ("screened_in", "deliberating")
+"""The states in which an offer to merge stays open. Only streamlined rules allow one in the first."""
+NOT_SCREENED = Refusal(
+    "merge_not_screened",
+    N_("建议合并的提案要属于同一批，并且都已通过初审。"),
+    N_("请一并勾选通过，或者取消合并建议。"),
+    422,
+)
 MERGE_DAYS = 10
 """Working days the authors have to answer an offer to merge."""
 AGENDA_OVER = Refusal(
@@ -131,3 +139,8 @@ def may_comment(state: str) -> bool:
 def may_speak(state: str, speaking: Collection[str] = ("deliberating", "deferred")) -> bool:
     """Return whether a proposal in this state accepts questions, opinions and amendments."""
     return state in speaking
+
+
+def takes_opinions(state: str, simplified: bool) -> bool:
+    """Return whether every kind of opinion can be given. A simplified proposal need not wait for deliberation."""
+    return may_speak(state) or (simplified and state == "screened_in")

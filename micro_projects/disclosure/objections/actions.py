@@ -71,6 +71,7 @@ def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetim
     _require_objection_period(notice, now)
     filed_today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
     require(filed_today < rules.MOST_A_DAY, rules.TOO_MANY, count=filed_today)
+    said = replace(said, subject=_follow_merges(said.subject))
     legal_standing = standing_of(by, notice, said.affected)
     return _create_objection(
         by,
@@ -83,6 +84,13 @@ def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetim
         received_at=now,
         now=now,
     )
+
+
+def _follow_merges(subject: Subject | None) -> Subject | None:
+    """Return what an objection to a subject holds: the subject, or the one that it was merged into."""
+    if subject and disclosure_hookspecs.find_merge_target.is_implemented(subject.kind):
+        return disclosure_hookspecs.find_merge_target(subject.kind, subject.id)
+    return subject
 
 
 def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
@@ -110,6 +118,7 @@ def enter_objection(
     """
     permit(by, "objection.enter", notice.place_id, notice.path)
     require(notice.ends_at is not None, rules.NO_PERIOD)
+    said = replace(said, subject=_follow_merges(said.subject))
     received_at = now
     if box_on is None:
         _require_objection_period(notice, now)
@@ -119,10 +128,6 @@ def enter_objection(
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received_at)
         require(box_on > today or not _is_extension_pending(notice, received_at, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
-        if said.subject and disclosure_hookspecs.find_merge_target.is_implemented(said.subject.kind):
-            said = replace(
-                said, subject=disclosure_hookspecs.find_merge_target(said.subject.kind, said.subject.id)
-            )
         require(not _has_subject_advanced(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:
@@ -211,7 +216,7 @@ def renew_objection(by: Actor, objection: Objection, now: datetime) -> Objection
 
 def _get_subject(objection: Objection) -> Subject | None:
     row = db.session.get(SubjectRow, objection.subject_id) if objection.subject_id else None
-    return Subject(row.kind, row.id) if row else None
+    return _follow_merges(Subject(row.kind, row.id)) if row else None
 
 
 def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:

@@ -5,14 +5,24 @@ from __future__ import annotations
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, FormField, RadioField, SelectField, StringField, TextAreaField
+from wtforms import BooleanField, DateField, FormField, RadioField, SelectField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.text import adds_nothing
-from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
+from micro_projects.proposals.conditions.rules import (
+    ASPECTS,
+    HAZARDS,
+    LIKELIHOODS,
+    PARTIES,
+    SEVERITIES,
+    Aspect,
+    build_activity_aspects,
+)
 from micro_projects.web.forms import (
     Form,
     MoneyField,
@@ -22,6 +32,7 @@ from micro_projects.web.forms import (
     require_choice,
     required,
 )
+from micro_projects.web.i18n.locale import adapt_chinese
 
 
 class AspectForm(Form):
@@ -94,12 +105,26 @@ class RiskForm(Form):
     who = StringField(
         _l("由谁评估"), [required(), at_most(80)], description=_l("写单位或部门的名称，会公开。")
     )
+    none_else = BooleanField(
+        _l("未填写的方面都不涉及"), description=_l("包括安全、噪声、通行、权属、后续费用和环境。")
+    )
     safety = FormField(AspectForm, _NAMES["safety"])
     noise = FormField(AspectForm, _NAMES["noise"])
     access = FormField(AspectForm, _NAMES["access"])
     rights = FormField(AspectForm, _NAMES["rights"])
     cost = FormField(AspectForm, _NAMES["cost"])
     other = FormField(AspectForm, _NAMES["other"])
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Validate the form, after answering the blank aspects if the user has said that they do not apply."""
+        if self._dismisses_blanks():
+            for name in ASPECTS:
+                likelihood = self[name].form.likelihood
+                likelihood.data = likelihood.data or "0"
+        return super().validate(extra_validators)
+
+    def _dismisses_blanks(self) -> bool:
+        return bool(self.none_else.data)
 
     def aspects(self) -> list[Aspect]:
         """Return the entered values of all six risk aspects."""
@@ -115,6 +140,43 @@ class RiskForm(Form):
         self.who.data = who
         for aspect in known:
             self[aspect.aspect].form.fill(aspect)
+
+
+class ActivityRiskForm(RiskForm):
+    """One question about an activity. The six aspects are for one with greater risks."""
+
+    hazard = SelectField(
+        _l("活动有没有风险"),
+        choices=[
+            SelectChoice(code, _l(label)) for code, label in {"": N_("另有风险，逐项评估"), **HAZARDS}.items()
+        ],
+        default="",
+    )
+    precaution = StringField(_l("轻微意外的防范措施"), [at_most(400), reject_personal_numbers])
+
+    def validate_precaution(self, field: StringField) -> None:
+        """Require a precaution against a minor accident, and reject one that would be discarded."""
+        if (self.hazard.data == "minor") != bool(field.data):
+            raise StopValidation(_l("选“可能有磕碰等轻微意外”的，请填写防范措施；其他情况请留空。"))
+
+    def validate_hazard(self, field: SelectField) -> None:
+        """Reject a short answer that would discard a rated risk."""
+        if field.data and any(self[name].form.likelihood.data != "0" for name in ASPECTS):
+            raise StopValidation(_l("已经逐项填写了风险，请选“另有风险，逐项评估”，或者把各项改为“不涉及”。"))
+
+    def _dismisses_blanks(self) -> bool:
+        return bool(self.hazard.data or self.none_else.data)
+
+    def aspects(self) -> list[Aspect]:
+        """Return the aspects that the answer stands for, or those entered one by one."""
+        if self.hazard.data:
+            return build_activity_aspects(self.hazard.data, self.precaution.data or "")
+        return super().aspects()
+
+
+def suggest_assessor(by: Actor) -> str:
+    """Return the public name of the office in which somebody assesses a risk."""
+    return adapt_chinese(N_("街道专员") if "officer" in by.roles else N_("社区工作者"))
 
 
 class _DocumentForm(Form):

@@ -15,6 +15,7 @@ from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
+from micro_projects.proposals.conditions.activities import waive_maintenance
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
 from micro_projects.proposals.conditions.queries import AssessmentDetails
 from micro_projects.proposals.conditions.rules import Aspect
@@ -59,6 +60,7 @@ def assess_risk(
         level=condition_rules.level(cleaned),
         hearing=row.hearing,
     )
+    waive_maintenance(by, proposal, now)
     return row
 
 
@@ -89,6 +91,7 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
         hearing=row.hearing,
         confirms=old.version,
     )
+    waive_maintenance(by, proposal, now)
     return row
 
 

@@ -74,6 +74,12 @@ USUAL_REASONS = {
     ("maintainer", "goods"): N_("不需要日常养护；验收时登记保管单位。"),
 }
 """Suggested reasons why a condition does not apply, by condition and kind of project."""
+OWN_SITE = "在社区自己的场地实施，不占用别人的场地。"  # zh only
+"""The suggested reason where consent is usually needed, for staff who answer that it is not."""
+_PROPOSED_SITE = "提案所列地点"  # zh only
+_MINOR_ACCIDENT = ("参加活动的居民", "磕碰等轻微意外")  # zh only
+HAZARDS = {"none": N_("没有明显风险"), "minor": N_("可能有磕碰等轻微意外")}
+"""The answers that replace an activity's six ratings."""
 WRITTEN = ("consent", "maintainer")
 OPEN = ("deliberating", "deferred", "advanced")
 """Proposal states in which conditions can be recorded, confirmed and revoked."""
@@ -170,6 +176,17 @@ def can_record(state: str, simplified: bool) -> bool:
 def may_not_apply(condition: str, kind: str, by_kind: bool) -> bool:
     """Return whether a condition may be answered "not applicable" for this kind of project."""
     return condition == "consent" or (condition == "maintainer" and by_kind and kind in ("service", "goods"))
+
+
+def name_site(typed: str, location: str) -> str:
+    """Return the site to record. The proposal's location is referred to, since a copy would escape its redaction."""
+    return _PROPOSED_SITE if typed in ("", location) else typed
+
+
+def build_activity_aspects(hazard: str, measure: str) -> list[Aspect]:
+    """Return the six aspects that an answer in `HAZARDS` stands for."""
+    accident = Aspect("safety", 2, 1, *_MINOR_ACCIDENT, measure)
+    return [accident if hazard == "minor" and name == "safety" else Aspect(name) for name in ASPECTS]
 
 
 def level_of(score: int) -> str:

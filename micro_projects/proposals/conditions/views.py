@@ -19,7 +19,15 @@ from micro_projects.proposals.conditions import actions, risk_actions
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.actions import Promise
-from micro_projects.proposals.conditions.forms import PROMISES, NotApplicableForm, RiskForm, TakeBackForm
+from micro_projects.proposals.conditions.activities import is_activity
+from micro_projects.proposals.conditions.forms import (
+    PROMISES,
+    ActivityRiskForm,
+    NotApplicableForm,
+    RiskForm,
+    TakeBackForm,
+    suggest_assessor,
+)
 from micro_projects.proposals.proposal import deferrals, display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
@@ -132,7 +140,8 @@ def assessing(code: str) -> ResponseReturnValue:
     """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
-    form = RiskForm()
+    form = _build_risk_form(proposal)
+    form.who.data = suggest_assessor(get_actor())
     assessments = condition_queries.assessments(proposal.id)
     if assessments:
         form.fill(assessments[0].assessment.who, assessments[0].aspects)
@@ -143,8 +152,8 @@ def assessing(code: str) -> ResponseReturnValue:
 @allow("proposal.assess_risk")
 def assess(code: str) -> ResponseReturnValue:
     """Assess the risk of the version in force."""
-    form = RiskForm()
     proposal = queries.by_code(code)
+    form = _build_risk_form(proposal)
     if assessments := condition_queries.assessments(proposal.id):
         form.began_with(assessments[0].aspects)
 
@@ -179,6 +188,14 @@ def confirm_risk(code: str) -> ResponseReturnValue:
         lambda refused: _render_risk_page(code, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
+    )
+
+
+def _build_risk_form(proposal: Proposal) -> RiskForm:
+    return (
+        ActivityRiskForm()
+        if proposal.cycle_id and is_activity(proposal, queries.cycle_of(proposal).pack)
+        else RiskForm()
     )
 
 
@@ -244,12 +261,13 @@ def _read_promise_form(kind: str, form: Any, proposal: Proposal, at: datetime) -
         )
         file_id = file.id
     consent = kind == "consent"
+    location = queries.version(proposal.id, proposal.version).location if proposal.version else ""
     return Promise(
         kind,
         form.party.data,
         form.who.data,
         form.conditions.data or "",
-        form.site.data if consent else "",
+        condition_rules.name_site(form.site.data, location) if consent else "",
         None if consent else form.yearly_cost.data,
         None if consent else form.starts_on.data,
         form.signed_by.data or "",
@@ -337,6 +355,8 @@ def _render_condition_form(
     proposal = details.proposal
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
     is_open = condition_rules.can_record(proposal.state, proposal.simplified)
+    if "site" in form and details.version and not form.is_submitted():
+        form.site.data = details.version.location
     labels = {**WORDS, **SHOWN}
     record_version(proposal.version)
     return render_template(

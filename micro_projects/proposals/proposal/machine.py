@@ -30,6 +30,7 @@ MACHINE = Machine(
         step("screened_in", "send_back", "screened_out", "committee worker officer district", "P4"),
         step("screened_out", "readmit", "screened_in", "moderator", "P4"),
         step("screened_in", "begin", "deliberating", CLOCK, "P6"),
+        step("screened_in", "merge", "merged", "resident committee", "P7"),
         step("deliberating", "merge", "merged", "resident committee", "P7"),
         # By a member: when summarising an open discussion in the moderator's place.
         step("deliberating", "advance", "advanced", "moderator council_member", "P8"),

@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.recusals.conflict_detection import Conf
 from micro_projects.deliberation.council.summaries import rules
 from micro_projects.deliberation.council.summaries.models import DeliberationRequest, DiscussionSummary
 from micro_projects.deliberation.discussion import rules as discussion_rules
+from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
@@ -30,7 +31,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import procedure
-from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
+from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.proposals.step_queries import is_objected
 from micro_projects.web.formatting import ZONE
 
@@ -104,7 +105,11 @@ def list_proposals_of_batches(cycles: Sequence[Cycle], now: datetime) -> list[Op
             continue
         assessed = opinions[proposal.id].assessed if proposal.id in opinions else None
         ends_at = rules.compute_discussion_end(
-            proposal.state_since, row.made_at, ruleset.notice_days["D1"], calendar
+            proposal.state_since,
+            row.made_at,
+            ruleset.notice_days["D1"],
+            calendar,
+            could_revise=ruleset.streamlined and not row.reopened,
         )
         blocked = discussion_rules.blocked(
             proposal.version, assessed, ruleset.cap(proposal.kind), owed=row.owed
@@ -139,6 +144,9 @@ def _select_open_proposals(cycle_ids: Sequence[int], now: datetime) -> Select[*t
             ProposalVersion.made_at,
             exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None)).label("owed"),
             log_queries.holding("D1", Proposal.id).label("held"),
+            exists()
+            .where(DisclosedText.proposal_id == Proposal.id, DisclosedText.kind == "D2")
+            .label("reopened"),
             is_objected().label("objected"),
             asked_at.scalar_subquery().label("asked_at"),
             offered_at.scalar_subquery().label("offered_at"),
@@ -153,6 +161,16 @@ def _select_open_proposals(cycle_ids: Sequence[int], now: datetime) -> Select[*t
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
         .order_by(Proposal.number)
     )
+
+
+def has_comments(proposal_ids: Sequence[int]) -> bool:
+    """Return whether these proposals, or any merged into them, have a comment or question, hidden or not."""
+    discussed = select(Proposal.id).where(Proposal.id.in_(proposal_ids)).cte(recursive=True)
+    discussed = discussed.union(select(Proposal.id).where(Proposal.merged_into_id == discussed.c.id))
+    ids = select(discussed.c.id)
+    commented = exists().where(Comment.proposal_id.in_(ids))
+    asked = exists().where(Question.proposal_id.in_(ids))
+    return bool(db.session.scalar(select(commented | asked)))
 
 
 def list_awaited_answers(proposal_ids: Sequence[int]) -> dict[int, dict[str, datetime]]:

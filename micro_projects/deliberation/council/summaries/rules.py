@@ -10,7 +10,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 LONGEST_SUMMARY = 2000
 TIME_TO_REVISE = timedelta(days=2)
-"""How long the discussion outlasts notice D1, during which authors cannot amend or merge."""
+"""How long the discussion outlasts notice D1 if authors cannot amend or merge during it, and a reopening."""
+NO_COMMENTS = "讨论期间，各提案没有收到评论或提问，按现有文本交付表决。"  # zh only
+"""The drafted summary of a discussion without comments."""
 
 STATUSES = {
     "ready": N_("可以写小结"),
@@ -34,6 +36,12 @@ NOT_OPEN = Refusal(
 NOT_READY = Refusal(
     "summary_not_ready", N_("还没有可以写小结的提案。"), N_("本页列出了每件提案在等什么，请到时再写。")
 )
+HAS_COMMENTS = Refusal(
+    "summary_has_comments",
+    N_("已经有居民发表评论或提问，草拟的小结不再适用。"),
+    N_("请阅读后改写小结。"),
+    422,
+)
 NOT_YOUR_TURN = Refusal(
     "summary_not_yours",
     N_("这些提案的小结不能由您来写。"),
@@ -46,10 +54,16 @@ ALREADY_REQUESTED = Refusal(
 
 
 def compute_discussion_end(
-    began_at: datetime, written_at: datetime, notice_days: int, calendar: Calendar
+    began_at: datetime,
+    written_at: datetime,
+    notice_days: int,
+    calendar: Calendar,
+    *,
+    could_revise: bool = False,
 ) -> datetime:
     """Return the earliest time for a summary. An amended text stays open for as long as a notice."""
-    return max(began_at + TIME_TO_REVISE, add_working_days(written_at, notice_days, calendar))
+    earliest = began_at if could_revise else began_at + TIME_TO_REVISE
+    return max(earliest, add_working_days(written_at, notice_days, calendar))
 
 
 def find_wait(

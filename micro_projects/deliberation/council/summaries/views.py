@@ -102,6 +102,10 @@ def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None
             "requester_ids": queries.list_requester_ids(cycle.id) & writers.council.member_ids,
             "requests_needed": rules.count_requests_needed(len(writers.council.member_ids)),
         }
+    covered_ids = [row.proposal.id for row in context["covered"]]
+    if covered_ids and not form.is_submitted() and not queries.has_comments(covered_ids):
+        form.text.data = rules.NO_COMMENTS
+        form.text.description = _("没有人评论或提问，小结已经草拟；另外听到意见的，请补充。")
     counts = comment_queries.arguments([row.proposal.id for row in rows]) if rows else {}
     asked_ids = [proposal_id for proposal_id, count in counts.items() if count.get("unanswered")]
     return render_template(

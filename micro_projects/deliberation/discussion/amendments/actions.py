@@ -9,6 +9,7 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import hand_over_followers
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion import notifications, queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -32,15 +33,34 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal, Second
 from micro_projects.proposals.proposal.rules import Text
-from micro_projects.proposals.proposal.transitions import require_author, require_no_vote, transition_proposal
+from micro_projects.proposals.proposal.transitions import (
+    require_author,
+    require_no_interest,
+    require_no_vote,
+    transition_proposal,
+)
 from micro_projects.web.access import permit
 
 
 def may_amend(proposal: Proposal) -> bool:
     """Return whether a proposal can be amended: it is under discussion, or owes a new version after an objection."""
     if proposal.state == "screened_in":
-        return proposal_queries.rerun_pending(proposal.id)
+        return _is_open_during_notice(proposal) or proposal_queries.rerun_pending(proposal.id)
     return rules.may_speak(proposal.state)
+
+
+def may_merge(proposal: Proposal) -> bool:
+    """Return whether an author can offer to merge a proposal under a joint text."""
+    return proposal.state == "deliberating" or _is_open_during_notice(proposal)
+
+
+def _is_open_during_notice(proposal: Proposal) -> bool:
+    """Return whether streamlined rules let the text change already. D1 must first show the text that was screened."""
+    return (
+        proposal.state == "screened_in"
+        and proposal_queries.cycle_of(proposal).pack.streamlined
+        and log_queries.newest(proposal.id, "D1") is not None
+    )
 
 
 def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
@@ -76,46 +96,15 @@ def offer_merge(
     permit(by, "deliberation.merge", survivor.place_id, survivor.path)
     behalf = require_author(by, survivor)
     parts = [survivor, *others]
-    require(others and len({proposal.id for proposal in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
-    can_merge = all(
-        proposal.state == "deliberating" and proposal.cycle_id == survivor.cycle_id for proposal in parts
-    )
+    can_merge = all(may_merge(proposal) and proposal.cycle_id == survivor.cycle_id for proposal in parts)
     require(can_merge, rules.NOT_DELIBERATING)
-    require(
-        not any(proposal_queries.rerun_pending(proposal.id) for proposal in parts),
-        proposal_rules.RERUN_PENDING,
-    )
-    require(not queries.open_merges([proposal.id for proposal in parts]), rules.MERGE_OPEN)
-    words = proposal_actions.validate_text(survivor, words)
-    proposal_actions.require_no_contact(words)
-    offer = Merge(
-        token=secrets.token_urlsafe(9),
-        survivor_id=survivor.id,
-        **words.columns(),
-        offered_by=by.id,
-        due_at=place_queries.due_after(now, rules.MERGE_DAYS),
-        at=now,
-        outcome="open",
-    )
-    db.session.add(offer)
-    db.session.flush()
     own_ids = {
         proposal.id
         for proposal in parts
         if (proposal.author_id, proposal.by_committee) == (survivor.author_id, survivor.by_committee)
     }
-    db.session.add_all(
-        MergePart(
-            merge_id=offer.id,
-            proposal_id=proposal.id,
-            version=proposal.version,
-            agreed=True if proposal.id in own_ids else None,
-            answered_at=now if proposal.id in own_ids else None,
-            reason="",
-        )
-        for proposal in parts
-    )
-    db.session.flush()
+    due_at = place_queries.due_after(now, rules.MERGE_DAYS)
+    offer = _store_offer(by, parts, words, now, agreed_ids=own_ids, due_at=due_at)
     audit_trail.write_audit_entry(
         by,
         "proposal.offer_merge",
@@ -135,6 +124,77 @@ def offer_merge(
         _merge_proposals(by, offer, now)
     else:
         hold_if_required("merge", offer.id, survivor.place_id, now)
+    return offer
+
+
+def suggest_merge(by: Actor, survivor: Proposal, duplicates: Sequence[Proposal], now: datetime) -> Merge:
+    """Offer, at screening, to merge duplicates into a proposal whose text stays. Every author must agree.
+
+    They have as long as notice D1 runs, so that an ignored suggestion does not delay the batch.
+    """
+    permit(by, "proposal.screen", survivor.place_id, survivor.path)
+    cycle = proposal_queries.cycle_of(survivor)
+    require(cycle.pack.streamlined, rules.NOT_DELIBERATING)
+    parts = [survivor, *duplicates]
+    for proposal in parts:
+        require(proposal.state == "screened_in" and proposal.cycle_id == cycle.id, rules.NOT_SCREENED)
+        require_no_interest(by, proposal)
+    cut_off = cycle_queries.phases(cycle.id)["proposing"].ends_at
+    days = cycle.pack.for_procedure(any(proposal.simplified for proposal in parts)).notice_days["D1"]
+    words = proposal_queries.version(survivor.id, survivor.version).words
+    due_at = place_queries.due_after(max(now, cut_off), days)
+    offer = _store_offer(by, parts, words, now, agreed_ids=set(), due_at=due_at)
+    audit_trail.write_audit_entry(
+        by, "proposal.offer_merge", survivor.ref, now, others=[proposal.id for proposal in duplicates]
+    )
+    for proposal in parts:
+        notifications.send([proposal.author_id], notifications.MERGE_OFFERED, proposal, now)
+    proposal_notifications.pass_on(parts, notifications.TELL_OF_MERGE, now)
+    return offer
+
+
+def _store_offer(
+    by: Actor,
+    parts: Sequence[Proposal],
+    words: Text,
+    now: datetime,
+    *,
+    agreed_ids: set[int],
+    due_at: datetime,
+) -> Merge:
+    """Check and store an offer to merge proposals into the first of them."""
+    survivor, *others = parts
+    require(others and len({proposal.id for proposal in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
+    require(
+        not any(proposal_queries.rerun_pending(proposal.id) for proposal in parts),
+        proposal_rules.RERUN_PENDING,
+    )
+    require(not queries.open_merges([proposal.id for proposal in parts]), rules.MERGE_OPEN)
+    words = proposal_actions.validate_text(survivor, words)
+    proposal_actions.require_no_contact(words)
+    offer = Merge(
+        token=secrets.token_urlsafe(9),
+        survivor_id=survivor.id,
+        **words.columns(),
+        offered_by=by.id,
+        due_at=due_at,
+        at=now,
+        outcome="open",
+    )
+    db.session.add(offer)
+    db.session.flush()
+    db.session.add_all(
+        MergePart(
+            merge_id=offer.id,
+            proposal_id=proposal.id,
+            version=proposal.version,
+            agreed=True if proposal.id in agreed_ids else None,
+            answered_at=now if proposal.id in agreed_ids else None,
+            reason="",
+        )
+        for proposal in parts
+    )
+    db.session.flush()
     return offer
 
 
@@ -180,16 +240,18 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
         _close_offer(by, offer, "stale", now)
         return
     require_no_vote(*(proposal for _, proposal, _ in parts))
+    survivor = proposal_queries.by_id(offer.survivor_id)
     for _, proposal, _ in parts:
-        if proposal.id != offer.survivor_id:
-            _require_no_objections(proposal, now)
+        if proposal.id != survivor.id:
+            _require_no_objections(proposal, survivor, now)
     offer.outcome = "agreed"
     offer.closed_at = now
-    survivor = proposal_queries.by_id(offer.survivor_id)
-    proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
-    proposal_hookspecs.review_new_version(by, survivor, now)
-    audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
-    procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
+    is_same_text = words_of(offer) == proposal_queries.version(survivor.id, survivor.version).words
+    if not (is_same_text and proposal_queries.cycle_of(survivor).pack.streamlined):
+        proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
+        proposal_hookspecs.review_new_version(by, survivor, now)
+        audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
+        procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
     _join_seconds(survivor, [proposal for _, proposal, _ in parts if proposal.id != survivor.id], now)
     for _, proposal, _ in parts:
         if proposal.id != survivor.id:
@@ -199,18 +261,25 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
         notifications.send([proposal.author_id], notifications.MERGED, proposal, now)
 
 
-def _require_no_objections(proposal: Proposal, now: datetime) -> None:
-    """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that."""
+def _require_no_objections(proposal: Proposal, survivor: Proposal, now: datetime) -> None:
+    """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that.
+
+    While both wait for the same notice nothing is evaded: an objection to the proposal then holds the survivor.
+    """
     open_count = sum(log_queries.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
     require(not open_count, HELD, open=open_count)
-    if opinion_queries.held(proposal):
+    notices = log_queries.newest_of_each([proposal.id, survivor.id], "D1")
+    wait_together = proposal.state == survivor.state == "screened_in" and notices.get(
+        proposal.id
+    ) is notices.get(survivor.id)
+    if not wait_together and opinion_queries.held(proposal):
         require_gate(proposal.ref, "D1", now)
 
 
 def _are_parts_unchanged(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
     """Return whether every proposal in a merge offer is still under discussion, unchanged and owing no new version."""
     unchanged = all(
-        proposal.state == "deliberating" and proposal.version == part.version for part, proposal, _ in parts
+        proposal.state in rules.MERGEABLE and proposal.version == part.version for part, proposal, _ in parts
     )
     return unchanged and not any(proposal_queries.rerun_pending(proposal.id) for _, proposal, _ in parts)
 

@@ -103,7 +103,7 @@ def offer(code: str) -> ResponseReturnValue:
     proposal = proposal_queries.by_code(code)
     if not form.validate() or not form.complete():
         return _render_offer_page(form, proposal_page_queries.load_proposal_page(code)), 422
-    others = _split_codes(form.others.data)
+    others = _read_codes(form.others.data, proposal.code)
     return handle_form(
         None,
         lambda at: actions.offer_merge(
@@ -117,9 +117,14 @@ def offer(code: str) -> ResponseReturnValue:
     )
 
 
-def _split_codes(text: str) -> list[str]:
-    """Split typed text into proposal codes at whitespace, commas and semicolons."""
-    return [code for code in re.split(r"[\s,、;]+", text) if code]
+def _read_codes(text: str, own_code: str) -> list[str]:
+    """Split typed text into proposal codes. A bare number gets the prefix of `own_code`."""
+    prefix = own_code.rpartition("-")[0]
+    return [
+        f"{prefix}-{code.zfill(3)}" if code.isdigit() else code
+        for code in re.split(r"[\s,、;]+", text)
+        if code
+    ]
 
 
 def _render_offer_page(
@@ -132,7 +137,8 @@ def _render_offer_page(
         sheet=proposal_page,
         proposal=proposal_page.proposal,
         form=form,
-        open=proposal_page.proposal.state == "deliberating",
+        open=actions.may_merge(proposal_page.proposal),
+        candidates=proposal_queries.of_cycle(proposal_page.cycle.id, rules.MERGEABLE),
         extra=list(extra),
     )
 

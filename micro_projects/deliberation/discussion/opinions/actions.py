@@ -155,9 +155,10 @@ def _require_may_give_opinion(by: Actor, proposal: Proposal, kind: str) -> None:
 
     Only a legality opinion is accepted during a council vote on the proposal, or after the council has advanced it.
     """
-    open_ = rules.may_speak(proposal.state) or (kind == "legality" and proposal.state == "advanced")
-    early = proposal.simplified and proposal.state == "screened_in"
-    require(open_ or early, rules.NOT_DELIBERATING)
+    open_ = rules.takes_opinions(proposal.state, proposal.simplified) or (
+        kind == "legality" and proposal.state == "advanced"
+    )
+    require(open_, rules.NOT_DELIBERATING)
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
     if kind != "legality":  # the motion being voted on states the price
         require_no_vote(proposal)

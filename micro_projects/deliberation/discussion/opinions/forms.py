@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
@@ -14,6 +15,8 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.price_rows import PRICES, Item, read_prices
+from micro_projects.deliberation.discussion.opinions.review_actions import LUMP_SUM
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
@@ -45,11 +48,21 @@ class ItemsField(RowsField):
         self.items: Sequence[Item] = ()
         self.asked: import_feedback.ColumnQuestions | None = None
         """Questions to show the user about unrecognised column headings."""
+        self._accepts_total = False
+
+    def accept_total(self) -> None:
+        """Also take a single amount, as screening does under the simplified procedure."""
+        self._accepts_total = True
+        self.description = _l("可以只填总价；也可以每行一项：名称，单位，数量，单价。")
 
     def pre_validate(self, form: Any) -> None:
         """Parse the entered lines into `items`, raising `StopValidation` for the first invalid one."""
         if not (self.data or "").strip():
             return
+        if self._accepts_total and len(self.data.split()) == 1:
+            with suppress(Refused):
+                self.items = [Item(*LUMP_SUM, 1000, Money.parse(self.data))]
+                return
         choices = import_feedback.read_column_choices(PRICES)
         try:
             parsed = read_prices(pasted(self.data), choices)

@@ -11,6 +11,7 @@ from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.proposals.conditions.activities import waive_maintenance
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.actions import screen
@@ -90,3 +91,4 @@ def assess_screened(
         opinions.append(OpinionInput("price", items=[Item(*LUMP_SUM, 1000, price)]))
     for opinion in opinions:
         actions.give_opinion(by, proposal, opinion, now)
+    waive_maintenance(by, proposal, now)

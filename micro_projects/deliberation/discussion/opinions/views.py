@@ -85,7 +85,7 @@ def _get_permitted_kinds(actor: Actor | None, proposal: Proposal) -> dict[str, b
 
 def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the proposal's state allows it now."""
-    is_deliberating = rules.may_speak(proposal.state)
+    is_deliberating = rules.takes_opinions(proposal.state, proposal.simplified)
     return {
         kind: is_deliberating or (kind == "legality" and proposal.state == "advanced")
         for kind in opinion_rules.KINDS
@@ -107,6 +107,8 @@ def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
     counsel. Raises `Refused` if a counsel asks for any kind but legality.
     """
     form = FORMS[kind]()
+    if kind == "price" and proposal.simplified:
+        form["items"].accept_total()
     if not opinion_rules.gives_all(get_actor(), proposal.path):
         require(kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)
         del form.capacity, form.given_by

@@ -123,10 +123,12 @@ def test_an_amended_text_needs_new_opinions_and_more_time(batch):
 
 
 def test_a_merge_offer_delays_the_summary_and_a_withdrawn_proposal_is_left_out(batch):
-    tea, seats = batch.open_pair()
+    tea = batch.review()
+    seats = batch.review(TEXT, "resident02")
+    batch.close_window()
     with begin_write() as now:
         offer_merge(batch.as_("resident01"), tea, [seats], TEA, now)
-    batch.pass_days(2)
+    batch.clear_notice(tea, "D1")
     assert batch.list_statuses() == ["merge", "merge"]
     Objecting(batch).sends("resident02", f"/proposals/{seats.code}/withdraw", reason="不需要了。")
     batch.council.tick()
@@ -235,11 +237,12 @@ def test_doctor_reports_an_advance_without_a_summary_and_a_summary_after_a_reque
 
 
 def test_the_demo_writes_a_summary_that_is_printed_for_the_board(batch, app, clock, client):
-    tea, _ = batch.open_pair()
+    tea = batch.review()
+    batch.close_window()
     with closing(Stage(app, clock, lambda: browser(app), PASSWORD, print)) as stage:
         community = Community(stage, None)
         assert list(plan_summaries(community)) == []
-        batch.pass_days(2)
+        batch.clear_notice(tea, "D1")
         (task,) = plan_summaries(community)
         db.session.rollback()
         Context().run(task.run)  # outside the test's application context

@@ -4,6 +4,7 @@ import pytest
 
 from builders.objections import latest_notice
 from builders.open_discussion import SUMMARY
+from builders.proposals import TEXT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.summaries import next_steps, rules
 
@@ -28,11 +29,13 @@ def test_earlier_simplified_rules_keep_their_deliberation_session():
 
 @pytest.mark.founded
 def test_the_summary_is_d2_and_leaves_only_the_deciding_motions(batch, client):
-    tea, seats = batch.open_pair()
+    tea = batch.review()
+    seats = batch.review(TEXT, "resident02")
+    batch.close_window()
     assert batch.list_motions() == []
     assert "请在小结公开前提出" in batch.read("council01", "/letters")
     assert SUMMARY in batch.summarise(status=409)  # too early, and the text is kept
-    batch.pass_days(2)
+    batch.clear_notice(tea, "D1")
     assert (batch.list_tasks("moderator"), batch.list_tasks("council01")) == (
         [next_steps.WRITE],
         [next_steps.FOLLOW],

@@ -1,0 +1,66 @@
+"""The table that keeps opinions and ballot conditions after an amendment or merge."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from micro_projects.bulk_work.proposal_table import ProposalTable
+from micro_projects.bulk_work.table import Row, RowForm
+from micro_projects.deliberation.discussion.amendments.keeping import keep_answers, load_outdated
+from micro_projects.deliberation.discussion.opinions.rules import KINDS
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.conditions.rules import CONDITIONS
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.forms import Form
+
+_LABELS = {**CONDITIONS, **KINDS}
+
+
+class KeepingTable(ProposalTable):
+    """One tick for each amended proposal whose earlier answers still hold."""
+
+    title = N_("沿用意见和条件")
+    introduction = N_("提案修改或合并后，原有意见和表决条件仍然成立的，勾选即可沿用。点编号可以查看改动。")
+    permission = "proposal.condition"
+    record_endpoint = "proposals.versions"
+    has_record_tasks = False
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Return no shared forms."""
+        return {}
+
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load the outdated answers."""
+        self.outdated = load_outdated(self.by, proposals)
+
+    def is_waiting(self, record: Proposal) -> bool:
+        """Return whether anything can be kept."""
+        return bool(self.outdated[record.id].keepable)
+
+    def build_form(self, proposal: Proposal) -> RowForm:
+        """Ask for nothing but the tick."""
+        return RowForm(prefix=proposal.code)
+
+    def build_row(self, record: Proposal) -> Row[Proposal]:
+        """Say what the tick keeps and what it does not, and link to every change since."""
+        row = super().build_row(record)
+        answers = self.outdated[record.id]
+        row.url = url_for(
+            self.record_endpoint, code=record.code, old=answers.oldest_version or 1, new=record.version
+        )
+        row.summary = _("沿用：%(answers)s。", answers=_format_kinds(answers.keepable))
+        if answers.to_renew:
+            row.summary += " " + _("须另行登记：%(answers)s。", answers=_format_kinds(answers.to_renew))
+        return row
+
+    def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
+        """Keep the proposal's answers."""
+        keep_answers(self.by, record, now)
+
+
+def _format_kinds(kinds: Sequence[str]) -> str:
+    return str(_("、").join(_(_LABELS[kind]) for kind in kinds))
