@@ -67,10 +67,10 @@ class LockTimer(LockTimes):
         gc.freeze()  # as `serve` does with all that it has loaded
         gc.set_threshold(*GARBAGE)
 
-    def row(self, by: Any, act: str, *more: Any) -> Any:
+    def row(self, by: Any, act: str, *more: Any, **named: Any) -> Any:
         """Stands in for what makes each row of the journal."""
         self._acts.append(act)
-        return self._row(by, act, *more)
+        return self._row(by, act, *more, **named)
 
     @contextmanager
     def write_transaction(self, session: Session, **how: Any) -> Iterator[None]:

@@ -34,10 +34,10 @@ def watch(folder: Path) -> None:
             with (folder / "done").open("a") as done:
                 done.write(f"{what}\n")
 
-    def row(by: Any, act: str, *more: Any) -> dict[str, Any]:
+    def row(by: Any, act: str, *more: Any, **named: Any) -> dict[str, Any]:
         """Record an audited action and build its row."""
         note(f"the act {act}")
-        return make(by, act, *more)
+        return make(by, act, *more, **named)
 
     def answered(app: Flask, response: Response) -> None:
         """Record the current endpoint if its POST succeeded."""
