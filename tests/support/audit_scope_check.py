@@ -13,9 +13,9 @@ def watch() -> None:
 
     make = audit_trail._build_entry_values
 
-    def build_checked_row(*args: Any) -> dict[str, Any]:
+    def build_checked_row(*args: Any, **named: Any) -> dict[str, Any]:
         """Build an audit row and assert that it has a subject or area."""
-        row = make(*args)
+        row = make(*args, **named)
         somewhere = row["about_id"] is not None or row["place_id"] is not None or row["act"] in ALONE
         assert somewhere or row["act"] not in WORDS, (  # tests invent their own actions
             f"an auditor cannot find {row['act']} {row['facts']}: "
