@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from random import Random
 
-from micro_projects.demo.simulation import clerical_mishaps, procedure_mishaps, project_mishaps
+from micro_projects.demo.simulation import clerical_mishaps, post_mishaps, procedure_mishaps, project_mishaps
 from micro_projects.demo.simulation.world import Mishap
 
 MISHAPS_PER_YEAR = 12
@@ -48,11 +49,24 @@ MISHAPS = (
     Mishap("wrong_attendance", "session.confirm_record", clerical_mishaps.correct_attendance, 3),
     Mishap("extra_zero", "proposal.screen", clerical_mishaps.type_extra_zero),
 )
+EVERY_YEAR = (
+    Mishap("wrong_photo", "notice.post .*-[DE]", clerical_mishaps.replace_posting_photo, 4),
+    Mishap(
+        "marked_comments", "notice.post .*-D1|cycle.summarise|session.convene", post_mishaps.write_comments
+    ),
+    Mishap("marked_speeches", "session.hold", post_mishaps.minute_speeches, 2),
+    Mishap("marked_activity", "project.purchase", post_mishaps.schedule_activity),
+    Mishap("marked_finding", "project.(purchase|deliver) ", post_mishaps.raise_finding, 2),
+    Mishap("wrong_scan", "project.purchase", clerical_mishaps.replace_receipt_scan),
+)
+"""What the final sweep of the pages depends on. Proposals are marked when they are submitted."""
 
 
 def choose_mishaps(rng: Random) -> list[Mishap]:
     """Choose a year's mishaps, and the occasion of each."""
-    return [
-        replace(mishap, occasions=rng.randint(1, mishap.occasions))
-        for mishap in rng.sample(MISHAPS, MISHAPS_PER_YEAR)
-    ]
+    return choose_occasions(rng.sample(MISHAPS, MISHAPS_PER_YEAR), rng)
+
+
+def choose_occasions(mishaps: Sequence[Mishap], rng: Random) -> list[Mishap]:
+    """Choose at which of its occasions each mishap happens."""
+    return [replace(mishap, occasions=rng.randint(1, mishap.occasions)) for mishap in mishaps]

@@ -12,7 +12,7 @@ from functools import partial
 from micro_projects.demo.executing import FIRMS
 from micro_projects.demo.simulation import checks, initiatives, routines
 from micro_projects.demo.simulation.initiatives import NEIGHBOURS
-from micro_projects.demo.simulation.installation import OFFICE_HOLDERS
+from micro_projects.demo.simulation.installation import OFFICE_HOLDERS, SUCCESSOR
 from micro_projects.demo.simulation.pages import DeadEndError
 from micro_projects.demo.simulation.player import Player, Task, read_tasks
 from micro_projects.demo.simulation.world import World
@@ -56,7 +56,12 @@ class Engine:
         world = self.world
         tick(world.app)
         board = [row for row in read_tasks(world.open_board(), "board-step") if row.step]
-        if self._carry_out_plans(board) or self._work_through(board) or self._answer_calls(board):
+        if (
+            self._carry_out_plans(board)
+            or self._work_through(board)
+            or self._work_on_redactions()
+            or self._answer_calls(board)
+        ):
             world.clock.forward(PAUSE)
         elif world.plans or world.now.year <= self._budget_year or any(not row.optional for row in board):
             world.clock.move_to(self._find_next_time(board))
@@ -101,6 +106,17 @@ class Engine:
                     break
         return has_acted
 
+    def _work_on_redactions(self) -> bool:
+        """After a hiding, have the officers look at their task lists until no redaction is left on them."""
+        world = self.world
+        logins = ("officer", "district", SUCCESSOR) if world.expects_redaction else ()
+        for player in map(world.get_player, filter(world.is_present, logins)):
+            tasks = filter(self._is_due, player.list_tasks())
+            if self._take_tasks(player, [task for task in tasks if task.step.startswith("redaction.")]):
+                return True
+        world.expects_redaction = False
+        return False
+
     def _list_candidates(self, row: Task) -> list[str]:
         """Return the people named for a step; without names, everybody, starting with the office holders."""
         names = self.world.installation.public_names
@@ -125,7 +141,9 @@ class Engine:
             if task.stuck or task.step not in _OFFLINE:
                 self._take_task(player, task)
                 done.add(task.code)
-                if task.stuck or task.step.startswith(("session.", "objection.", "bank.", "proposal.screen")):
+                if task.stuck or task.step.startswith(
+                    ("session.", "objection.", "review.", "redaction.", "bank.", "proposal.screen")
+                ):
                     break
         return bool(done)
 

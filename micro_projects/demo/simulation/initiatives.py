@@ -8,6 +8,7 @@ from micro_projects.demo.executing import FIRMS
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.simulation import routines
 from micro_projects.demo.simulation.installation import RESIDENTS
+from micro_projects.demo.simulation.marks import add_post
 from micro_projects.demo.simulation.world import World
 
 # The last two residents stay free to fill an office or a seat.
@@ -33,10 +34,14 @@ def propose(ideas: Sequence[Idea], world: World) -> None:
         world.authors[idea] = author.login
         names = ("title", "problem", "wish", "location", "beneficiaries", "kind", "estimate")
         answers = {name: str(getattr(idea, name)) for name in names} | {"go_on": "1"}
+        post = add_post(world.posts, "proposal", "kept")
+        answers |= {name: post.write(answers[name], world.rng) for name in ("problem", "wish")}
+        answers["title"] += post.mark
         form_page = author.follow(world.open_home(author), "/proposals/new")
         preview = author.open_result(author.submit(form_page, answers=answers))
         receipt = author.open_result(author.submit(preview, "/submit"))
         code = receipt.path.split("/")[2]
+        post.path = f"/proposals/{code}"
         for neighbour in map(world.get_player, NEIGHBOURS[:2]):
             neighbour.submit(neighbour.follow(receipt, f"/proposals/{code}"), "/second")
         world.report(author.login, f"proposes {code} {idea.title}")

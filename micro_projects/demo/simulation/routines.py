@@ -31,6 +31,8 @@ _FORMS = {
     "payment.confirm_reversal": "/confirm",
     "project.open": "/open",
     "project.reply_account": "/agree",
+    "redaction.confirm": "/confirm",
+    "review.decide": "/decide",
     "bank.send_order": "/sent",
     "seat.certify": "/certify",
     "seat.count": "/count",
@@ -246,6 +248,13 @@ def _order_payments(world: World, player: Player, task: Task, answers: Answers) 
     return player.submit(page, answers={"payments": list(require_form(page).fields["payments"].choices)})
 
 
+def _request_redaction(world: World, player: Player, task: Task, answers: Answers) -> Page:
+    """Request the redaction of a hidden post's signed copies, or leave them."""
+    page = player.open(task.url)
+    forms = [form for form in page.forms if ("leave" in form.fields) == ("leave" in answers)]
+    return player.confirm(player.send(forms[0] if forms else require_form(page), answers))
+
+
 def register_firm(player: Player, task: Task) -> Page:
     """Enter a contractor's details."""
     details = dict(
@@ -264,6 +273,7 @@ _ROUTINES: dict[str, Callable[[World, Player, Task, Answers], Page]] = {
     "proposal.conditions": _meet_conditions,
     "proposal.opinion": _give_opinions,
     "proposal.screen": _screen,
+    "redaction.request": _request_redaction,
     "round.vote": _vote,
     "session.enter_record": _record_meeting,
     **dict.fromkeys(

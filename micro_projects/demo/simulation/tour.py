@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import io
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 from random import Random
 
 from flask import Flask
 
 from micro_projects.community.people.actions import hash_password
-from micro_projects.demo.simulation import checks
-from micro_projects.demo.simulation.catalogue import choose_mishaps
+from micro_projects.demo.simulation import checks, post_mishaps, sweep
+from micro_projects.demo.simulation.catalogue import EVERY_YEAR, choose_mishaps, choose_occasions
 from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import set_up
 from micro_projects.demo.simulation.scenario import SPRING, choose_scenario
@@ -54,11 +55,13 @@ class YearResult:
     money_findings: list[str]
     doctor_findings: list[str]
     verify_findings: list[str]
+    page_findings: list[str] = field(default_factory=list)
+    """Server errors, hidden text that is still shown, and other text that went missing."""
 
     @property
     def ok(self) -> bool:
         """Whether both batches were played to the end and every check is clean."""
-        findings = self.money_findings or self.doctor_findings or self.verify_findings
+        findings = self.money_findings or self.doctor_findings or self.verify_findings or self.page_findings
         return self.batches >= 2 and not (self.open_records or self.stuck or self.refused_tasks or findings)
 
 
@@ -76,9 +79,28 @@ def play_year(seed: int, say: Say) -> YearResult:
             engine = Engine(create_world(app, clock, seed, say))
             while engine.play_turn():
                 pass
-            return judge_year(engine, seed, Path(folder))
+            return judge_year(engine, seed, Path(folder), _hide_remaining_posts(engine))
         finally:
             database.dispose()
+
+
+def _hide_remaining_posts(engine: Engine) -> sweep.Reading:
+    """Hide posts of the finished year and play on until their reviews end. Return the pages as they were."""
+    world = engine.world
+    _sign_log(world)
+    baseline = sweep.read_baseline(world)
+    for day, post in enumerate(post_mishaps.plan_late_hiding(world)):
+        # An entry has one redaction request at a time.
+        at = world.now + timedelta(days=day if post.fate == "redacted" else 0)
+        world.plans.append((at, partial(post_mishaps.hide_post, post)))
+    while engine.play_turn():
+        pass
+    return baseline
+
+
+def _sign_log(world: World) -> None:
+    world.clock.forward(timedelta(minutes=10))  # lets the signer cover the last entries
+    sign_due(world.app)
 
 
 def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
@@ -89,17 +111,17 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
     clock.move_to(scenario.start)
     with app.app_context(), begin_write() as now:
         installation = set_up(scenario, hash_password(PASSWORD), now)
-    return World(app, clock, scenario, installation, rng, say, mishaps)
+    return World(app, clock, scenario, installation, rng, say, mishaps + choose_occasions(EVERY_YEAR, rng))
 
 
-def judge_year(engine: Engine, seed: int, folder: Path) -> YearResult:
-    """Count what is unfinished, and run `doctor` and `verify`. The evidence bundles are kept in `folder`."""
+def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading | None = None) -> YearResult:
+    """Count what is unfinished, open the pages, and run `doctor` and `verify`. Bundles are kept in `folder`."""
     world = engine.world
-    world.clock.forward(timedelta(minutes=10))  # lets the signer cover the last entries
-    sign_due(world.app)
+    _sign_log(world)
     while make_due(world.app):
         pass
     money_findings = [*world.money_findings, *checks.compare_money(world)]
+    page_findings = sweep.sweep_pages(world, baseline or sweep.Reading())
     with world.app.app_context():
         open_records = checks.list_open_records()
         batch_paths = checks.list_batch_paths()
@@ -125,6 +147,7 @@ def judge_year(engine: Engine, seed: int, folder: Path) -> YearResult:
             money_findings=money_findings,
             doctor_findings=[f"{finding.check}: {finding.what}" for finding in examine(world.app)],
             verify_findings=[fault for path in batch_paths for fault in _verify_batch(path, folder)],
+            page_findings=page_findings,
         )
 
 

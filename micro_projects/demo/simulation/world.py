@@ -13,6 +13,7 @@ from micro_projects.demo.browsing import browser
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.simulation.answers import Answers
 from micro_projects.demo.simulation.installation import DISTRICT, OFFICE_HOLDERS, SUCCESSOR, Installation
+from micro_projects.demo.simulation.marks import MarkedPost
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
 from micro_projects.demo.simulation.scenario import Scenario
@@ -62,6 +63,9 @@ class World:
     mishaps: list[str] = field(default_factory=list)
     refusals: list[str] = field(default_factory=list)
     money_findings: list[str] = field(default_factory=list)
+    posts: list[MarkedPost] = field(default_factory=list)
+    expects_redaction: bool = False
+    """Whether the officers may have a redaction to request or confirm, which the board does not show."""
 
     @property
     def now(self) -> datetime:
