@@ -66,3 +66,6 @@ def test_a_year_with_mishaps_ends_with_nothing_open_stuck_or_refused():
     assert (result["open_records"], result["stuck"], result["refused_tasks"]) == (0, 0, 0)
     assert result["batches"] == 2
     assert len(result["mishaps"]) >= 8
+    played = {mishap.partition(":")[0] for mishap in result["mishaps"]}
+    assert played >= {"hidden_post", "restored_post", "redacted_post", "wrong_photo"}
+    assert result["page_findings"] == []

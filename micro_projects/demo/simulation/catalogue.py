@@ -40,7 +40,7 @@ MISHAPS = (
     Mishap("returned_payment", "payment.release", project_mishaps.bounce_payment, 2),
     Mishap("unsent_payment", "payment.release", project_mishaps.withdraw_payment, 2),
     Mishap("contractor_leaves", "project.deliver", project_mishaps.abandon_site, 2),
-    Mishap("burst_pipe", "notice.check_box .*-D", project_mishaps.burst_pipe, 3),
+    Mishap("burst_pipe", "notice.post .*-D", project_mishaps.burst_pipe, 3),
     Mishap("receipt_above_approval", "project.purchase", project_mishaps.exceed_approval, 2),
     Mishap("notice_typo", "notice.post", clerical_mishaps.correct_notice, 10),
     Mishap("wrong_title", "project.(purchase|procure)", clerical_mishaps.correct_title, 3),

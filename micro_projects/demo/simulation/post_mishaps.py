@@ -14,7 +14,7 @@ from micro_projects.demo.simulation.world import World
 _FATES: tuple[Fate, ...] = ("hidden", "redacted", "restored")
 _HIDERS = ("moderator", "officer", "district", SUCCESSOR)
 _APPEALS_END = timedelta(days=30)
-_CHAIR_FORMS = ("/votes", "/declare", "/pass-over", "/call", r"/items/\d+/open", "/put-off", "/close")
+_CHAIR_FORMS = ("/votes", "/pass-over", "/call", r"/items/\d+/open", "/put-off", "/close")
 """The first of these that the chair's page offers is the meeting's next step."""
 _MOST_CHAIR_STEPS = 60
 
@@ -133,6 +133,8 @@ def minute_speeches(world: World, player: Player, task: Task) -> str | None:
         if not (pattern := next(filter(page.find_form, _CHAIR_FORMS), "")):
             break
         page = _take_chair_step(player, page, pattern)
+        if pattern == "/votes":  # the form stays, for corrections
+            page = _take_chair_step(player, page, "/declare")
     for post in posts:
         _note_published(world, post, f"/sessions/{task.code}")
     return ""

@@ -186,7 +186,9 @@ def propose_and_regret(world: World, player: Player, task: Task) -> str:
     planned = {idea for ideas in world.scenario.batches for idea in ideas}
     idea = world.rng.choice([idea for idea in SMALL_IDEAS if idea not in planned])
     initiatives.propose([idea], world)
-    trigger = world.rng.choice(("notice.post .*-D1", "notice.check_box .*-D1", "notice.check_box .*-D2"))
+    trigger = world.rng.choice(
+        ("notice.post .*-D1", "cycle.summarise|notice.check_box .*-D1", "notice.post .*-D2")
+    )
     world.pending.append(Mishap("withdrawal", trigger, partial(_withdraw, world.authors[idea], idea.title)))
     return ""
 

@@ -29,7 +29,7 @@ _FOLLOWED = re.compile(
     r"|/open-data/.*/|/letters$"
 )
 _SIGNED = re.compile(
-    r"^/disclosures/|^/evidence/|!.*evidence|^/notices/[^/]*\.json|/(round\.json|result\.json|records\.pb)$"
+    r"^/evidence/|!.*evidence|^/notices/[^/]*\.json|/(round\.json|result\.json|records\.pb)$"
 )
 """Raw log entries and bundles, which keep hidden text until it is redacted."""
 _SLOW = re.compile(r"\.(pdf|zip)$|/dossier$|^/disclosures/")
@@ -82,7 +82,7 @@ def read_pages(client: httpx.Client, paths: Iterable[str], *, is_quick: bool = F
             continue
         try:
             response = client.get(url)
-        except Exception as error:
+        except Exception as error:  # a streamed download fails after its status was sent
             reading.errors.append(f"{url} breaks off with {error!r}")
             continue
         if response.is_server_error:
