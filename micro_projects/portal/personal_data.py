@@ -13,11 +13,12 @@ from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.data_retention import rules
-from micro_projects.community.people.models import Account, Person, PersonSecret
+from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.rules import ROLES
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.forums.rules import AGES, SEXES
 from micro_projects.deliberation.moderation import review_queries
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.execution.activities import queries as activity_queries
@@ -77,13 +78,14 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
         (_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)
     ]
     return {
-        "known": _decrypt_details(who.id),
+        "known": _decrypt_details(who.id) + _list_demographics(who.id),
         "entry": people_queries.my_entry(who.id),
         "written": [(name, count) for name, count in content_counts if count],
         "acts": _list_audit_entries(who.id, LAST),
         "years": rules.KEPT.days // 365,
         "firm_years": (rules.KEPT + rules.FIRMS_LONGER).days // 365,
         "in_office": bool(who.bound_by),
+        "offices": {holding.role: _(ROLES[holding.role]) for holding in who.bound_by},
     }
 
 
@@ -107,7 +109,7 @@ def build_export(who: Actor, now: datetime) -> dict[str, Any]:
         _("生成时间"): now.isoformat(),
         _("对外显示的名字"): person.public_name,
         _("账号"): account.login if account else "",
-        _("登记的信息"): dict(_decrypt_details(who.id)),
+        _("登记的信息"): dict(_decrypt_details(who.id) + _list_demographics(who.id)),
         _("被隐藏或等待审核的原文"): [
             mask_queries.list_originals(token) for token in review_queries.list_own_hidden_tokens(who.id)
         ],
@@ -141,11 +143,22 @@ def _decrypt_details(person_id: int) -> list[tuple[str, str]]:
     return [(_(name), decrypt(kind, sealed[kind])) for kind, name in SECRETS.items() if kind in sealed]
 
 
+def _list_demographics(person_id: int) -> list[tuple[str, str]]:
+    """Return the sex and age band on the person's latest roll entry, which stay stored after they move away."""
+    query = select(RollEntry).filter_by(person_id=person_id).order_by(RollEntry.id.desc())
+    entry = db.session.scalar(query.limit(1))
+    stored = [(_("性别"), SEXES, entry.sex), (_("年龄段"), AGES, entry.age_band)] if entry else []
+    return [(label, _(names[code])) for label, names, code in stored if code]
+
+
 def _list_audit_entries(person_id: int, limit: int | None = None) -> list[tuple[datetime, str, str]]:
     """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `limit`."""
     query = (
         select(AuditEntry.at, AuditEntry.act, SubjectRow.code)
-        .outerjoin(SubjectRow, SubjectRow.id == AuditEntry.subject_id)
+        .outerjoin(
+            SubjectRow,
+            (SubjectRow.id == AuditEntry.subject_id) & (SubjectRow.kind == AuditEntry.subject_kind),
+        )
         .where(AuditEntry.person_id == person_id)
         .order_by(AuditEntry.id.desc())
         .limit(limit)
