@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure.corrections.records import Correctable
-from micro_projects.disclosure.log.models import Notice, RandomDraw
+from micro_projects.disclosure.log.models import LogEntry, Notice, RandomDraw
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook, KindEvent, KindHook
 from micro_projects.kernel.subject import Subject
@@ -72,6 +72,13 @@ def find_possible_appellants(notice: Notice, /) -> set[int]:
 @Hook
 def list_council_members(place_id: int, now: datetime | None = None, /) -> list[int]:
     """Return the person ids of the council members in office."""
+
+
+@Hook
+def require_impartial_confirmer(
+    entry: LogEntry, file_tokens: Sequence[str], requesting_office: str, now: datetime, /
+) -> None:
+    """Raise `Refused` if an entry or file is oversight of the office that would confirm its redaction."""
 
 
 @Hook

@@ -21,6 +21,7 @@ from micro_projects.web.i18n.messages import Sentence, format_message
 
 ROLE_LABELS = ROLES | {
     "author": N_("提案人"),
+    "post_author": N_("作者本人"),
     "repairer": N_("代修单位"),
     "objector": N_("异议人"),
     "panel": N_("复核小组"),

@@ -38,7 +38,9 @@ def require_below_hourly_limit(speaker: int, pack: Ruleset, now: datetime) -> No
     require(allowed_at is None, rules.TOO_MANY, most=pack.said_per_hour, opens=allowed_at)
 
 
-def register_contribution(kind: str, said_id: int, author_id: int, place_id: int, now: datetime) -> str:
+def register_contribution(
+    kind: str, said_id: int, author_id: int, place_id: int, now: datetime, *, may_hold: bool = True
+) -> str:
     """Record a new contribution, hold it if the operator's policy says so, and return the token for its report URL."""
     token = secrets.token_urlsafe(9)
     db.session.add(
@@ -53,7 +55,7 @@ def register_contribution(kind: str, said_id: int, author_id: int, place_id: int
         )
     )
     db.session.flush()
-    if kind != "matter":  # staff review every service request before it is public
+    if may_hold:
         holding.hold_if_required(kind, said_id, place_id, now)
     return token
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.deliberation.moderation.rules import GROUNDS, OFFICES
+from micro_projects.deliberation.moderation.rules import GROUNDS, REVIEWERS
 from micro_projects.deliberation.moderation.rules import KINDS as SAID
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
@@ -50,9 +50,9 @@ KINDS = (
 CODES = {
     "words": SAID,
     "conduct.ground": GROUNDS,
-    "conduct.decided_by": OFFICES,
-    "conduct.held_by": OFFICES,
-    "conduct.passed_to": OFFICES,
+    "conduct.decided_by": REVIEWERS,
+    "conduct.held_by": REVIEWERS,
+    "conduct.passed_to": REVIEWERS,
     "conduct.step": {"report": N_("举报"), "appeal": N_("申诉"), "hold": N_("先审后发")},
 }
 """Display labels for the codes in these entries' facts (see `kernel.disclosure.Codes`)."""

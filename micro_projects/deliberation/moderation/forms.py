@@ -99,6 +99,16 @@ class DecideAppealForm(Form):
     )
 
 
+class AbridgeForm(Form):
+    """Form for the passages that an author leaves out."""
+
+    passages = TextAreaField(
+        _l("要略去的语句"),
+        [at_most(rules.LONGEST_PASSAGES)],
+        description=_l("请从原文复制要略去的语句，每行一处。"),
+    )
+
+
 class ReadForm(Form):
     """Form for the reason a staff member must give to view hidden text."""
 

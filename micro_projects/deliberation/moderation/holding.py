@@ -39,6 +39,12 @@ def hold_if_required(kind: str, said_id: int, place_id: int, now: datetime) -> N
         review_actions.hold_post(CLOCK_ACTOR, key, now)
 
 
+def covers_text(text: str, place_id: int) -> bool:
+    """Return whether a policy would hold a post with this text."""
+    mode = get_mode(place_id)
+    return mode == "all" or (mode == "words" and bool(find_matches(text, place_id)))
+
+
 def _read_with_captions(key: rules.PostKey) -> str:
     captions = [file.alt for file in review_queries.list_attachments(key)]
     return "\n".join([review_queries.get_contribution_text(*key).text, *captions])

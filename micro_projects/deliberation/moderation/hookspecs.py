@@ -11,7 +11,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select
 
 from micro_projects.community.files.models import File
-from micro_projects.deliberation.moderation.rules import ContributionText
+from micro_projects.deliberation.moderation.rules import ContributionText, Oversight, PostKey
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Hook, KindHook
 
@@ -33,6 +33,8 @@ class PostSource:
     """The rest of the URL after the record's own."""
     decode: Callable[[str], str] = str
     """Turns a stored value into the text that people read."""
+    list_series: Callable[[Any], Sequence[Any]] | None = None
+    """Returns the rows that were posted together with one, including it. They are hidden together."""
 
 
 @Hook
@@ -63,6 +65,16 @@ def list_contribution_versions(contribution_id: int, since_edition: int, /) -> l
 @KindHook
 def list_card_quotations(contribution_id: int, /) -> list[str]:
     """Return the passages of a contribution that were put on the argument card."""
+
+
+@Hook
+def find_oversight(key: PostKey, now: datetime, /) -> Oversight | None:
+    """Return whom a finding, supervisor's report or audit is about, or None for any other post."""
+
+
+@KindHook
+def check_post_handler(contribution_id: int, reader: Actor, /) -> bool:
+    """Return whether somebody has to act on a post, and so may read it while the public cannot."""
 
 
 @Hook

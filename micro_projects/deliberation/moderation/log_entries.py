@@ -7,7 +7,7 @@ from typing import Any
 
 from micro_projects.deliberation.moderation import post_queries
 from micro_projects.deliberation.moderation.models import InterimHiding, ModerationReview
-from micro_projects.deliberation.moderation.rules import COUNTED_KINDS, OFFICES
+from micro_projects.deliberation.moderation.rules import AUTHOR, COUNTED_KINDS, MEMBER, REVIEWERS
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.kernel.arguments import renamed
@@ -28,6 +28,7 @@ HIDDEN_IN_RECORD = {
 }
 SUSPENDED = N_("%(code)s有一项内容被先行隐藏，由另一个人在%(until)s前复核。")
 RELEASED = N_("%(code)s先行隐藏的内容经复核恢复显示。")
+ABRIDGED = N_("%(code)s的一项监督记录无人可以复核，由作者略去部分内容后公开。")
 HOLD_OVERDUE = N_("一项等待审核的内容应在%(until)s前决定是否公开，逾期没有处理。")
 RESTORED = N_("对隐藏发言的申诉成立，这条发言恢复显示。")
 CONFIRMED = N_("对隐藏发言的申诉不成立，这条发言仍然隐藏。")
@@ -36,9 +37,11 @@ OVERDUE = {
     "affairs": N_("居务监督委员会应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
     "officer": N_("街道专员应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
     "district": N_("区专员应在%(until)s前处理一件对发言的举报或申诉，逾期没有处理。"),
+    MEMBER: N_("议事会成员应在%(until)s前复核一项监督记录，逾期没有处理。"),
+    AUTHOR: N_("作者应在%(until)s前略去监督记录中的不当内容，逾期没有处理。"),
 }
 
-assert set(OVERDUE) == set(OFFICES)
+assert set(OVERDUE) == set(REVIEWERS)
 
 
 def hidden(review: ModerationReview, ground: str, reason: str, office: str, now: datetime) -> None:
@@ -74,6 +77,12 @@ def disclose_release(review: ModerationReview, reason: str, office: str, now: da
     facts = {"reason": redactable_parts.mark_user_text(reason), "decided_by": office}
     message = build_message(RELEASED, code=_get_record_code(review))
     _disclose_review("conduct.released", message, review, facts, now)
+
+
+def disclose_abridgement(review: ModerationReview, now: datetime) -> None:
+    """Publish that the author, for lack of an impartial reviewer, made a post public without a passage."""
+    message = build_message(ABRIDGED, code=_get_record_code(review))
+    _disclose_review("conduct.released", message, review, {"decided_by": AUTHOR}, now)
 
 
 def _get_record_code(review: ModerationReview) -> str:

@@ -13,7 +13,7 @@ from micro_projects.deliberation.moderation.rules import (
     HIDING,
     HOLD_MODES,
     MACHINE,
-    OFFICES,
+    REVIEWERS,
 )
 from micro_projects.extensions import Base
 
@@ -53,7 +53,7 @@ class ModerationReview(HasState, Base):
 
     __tablename__ = "words_review"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
         Index("ix_words_review_kind_said_id", "kind", "said_id"),
         Index("ix_words_review_place_id_state", "place_id", "state"),
         Index("ix_words_review_state_since", "state_since"),
@@ -79,7 +79,7 @@ class ModerationReview(HasState, Base):
     @property
     def office_label(self) -> str:
         """The label of `office`, as a message id."""
-        return OFFICES[self.office]
+        return REVIEWERS[self.office]
 
 
 class Report(Base):
@@ -104,7 +104,7 @@ class ModerationDecision(Base):
 
     __tablename__ = "words_decision"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
         CheckConstraint(
             "(on_appeal AND outcome IN ('confirm','restore')) OR (NOT on_appeal AND outcome IN ('keep','hide'))",
             name="outcome",
@@ -131,7 +131,7 @@ class InterimHiding(Base):
 
     __tablename__ = "interim_hiding"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
         CheckConstraint(_build_in_condition("ground", GROUNDS), name="ground"),
     )
 

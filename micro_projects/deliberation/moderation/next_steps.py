@@ -32,11 +32,12 @@ DECIDE = {
     "suspended": N_("复核一项先行隐藏的内容"),
     "appealed": N_("处理对隐藏发言的申诉"),
 }
+ABRIDGE = N_("略去不当内容后公开")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return each undecided review, for those of its office who neither wrote, reported nor hid the text."""
-    if not involves_viewer(scope, *rules.CHAIN):
+    if not involves_viewer(scope, *rules.REVIEWERS, "auditor", "supervisor"):
         return []
     involved_ids: dict[ModerationReview, set[int]] = defaultdict(set)
     reporter_ids: dict[ModerationReview, set[int]] = defaultdict(set)
@@ -49,19 +50,30 @@ def list_steps(scope: Scope) -> list[NextStep]:
     for review, barred_ids in involved_ids.items():
         # On a board, a name missing from the office's holders would give a reporter away.
         excluded_ids = barred_ids | (reporter_ids[review] & {scope.viewer.id} if scope.viewer else set())
-        if (
-            review.office == rules.CHAIN[-1]
-        ):  # it cannot move on, so recusal must show as a need for a substitute
+        office = review.office
+        record = _build_record(review, proposal_codes[review])
+        if review.kind in rules.OVERSIGHT_KINDS and review.state != "held":
+            deciders = review_queries.load_deciders(review, scope.now)
+            office = deciders.resolve_role(office)
+            excluded_ids |= deciders.concerned | (deciders.apart - reporter_ids[review])
+        if office == rules.AUTHOR:
+            people = scope.filter_available({review.author_id})
+            roles = frozenset({"post_author"})
+            steps.append(
+                NextStep("review.abridge", record, ABRIDGE, roles=roles, people=people, due=review.due_at)
+            )
+            continue
+        if office == rules.CHAIN[-1]:  # it cannot move on, so recusal must show as a need for a substitute
             recused_ids = review_queries.load_deciders(review, scope.now).apart
-            has_other = scope.find_people({review.office}, review.place_id, excluding=recused_ids)
+            has_other = scope.find_people({office}, review.place_id, excluding=recused_ids)
             excluded_ids |= recused_ids - reporter_ids[review] if has_other else recused_ids
         if scope.assumed and scope.code == review.token:
             excluded_ids |= _find_recused_candidates(review, scope) - reporter_ids[review]
         steps.append(
             assign_step(
                 scope,
-                _build_record(review, proposal_codes[review]),
-                {review.office},
+                record,
+                {office},
                 "review.decide",
                 DECIDE[review.state],
                 excluding=excluded_ids,

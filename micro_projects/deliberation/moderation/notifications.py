@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.inbox import offline_residents
 from micro_projects.community.places import queries as place_queries
-from micro_projects.deliberation.moderation import hookspecs
+from micro_projects.deliberation.moderation import hookspecs, rules
 from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.deliberation.moderation.review_queries import Deciders
 from micro_projects.kernel.refusal import N_
@@ -18,6 +18,7 @@ REPORTED = N_("有居民举报了一条发言，请在%(until)s前决定隐藏�
 APPEALED = N_("有居民对隐藏发言的决定提出申诉，请在%(until)s前决定；逾期会公开。")
 OVERDUE = N_("一件对发言的举报逾期没有处理，转到您这里，请在%(until)s前决定。")
 TO_REVIEW = N_("有一项内容暂不公开，等您审核，请在%(until)s前决定；逾期的情况会公示。")
+ABRIDGE = N_("您的监督记录被指含有不当内容，且无人可以复核。请在%(until)s前略去有关语句后公开。")
 HELD = N_("您写的内容已经收到，审核通过后公开，最迟%(until)s决定。")
 SUSPENDED = N_(
     "您写的内容被先行隐藏，理由见决定。另一个人会在%(until)s前复核；复核后仍然隐藏的，您可以申诉。"
@@ -65,4 +66,9 @@ def to_author(review: ModerationReview, now: datetime) -> None:
 
 def to_office(review: ModerationReview, deciders: Deciders, msgid: str, now: datetime) -> None:
     """Send the notification `msgid` to the non-recused holders of the role that must decide the review."""
-    notify(deciders.holders[review.office] - deciders.apart, msgid, review, now)
+    notify(
+        deciders.find_eligible(review.office),
+        ABRIDGE if review.office == rules.AUTHOR else msgid,
+        review,
+        now,
+    )

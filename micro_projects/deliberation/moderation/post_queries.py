@@ -10,7 +10,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.moderation import hookspecs, queries, rules
 from micro_projects.deliberation.moderation.models import ModerationReview
-from micro_projects.extensions import db
+from micro_projects.extensions import Base, db
 from micro_projects.kernel.refusal import require_found
 
 SECTIONS = {
@@ -77,6 +77,13 @@ def load_row(kind: str, said_id: int) -> Any:
     """Return the model instance that stores a post."""
     source = hookspecs.get_post_sources()[kind]
     return db.session.scalars(select(source.model).where(source.key == said_id)).one()
+
+
+def load_series(kind: str, said_id: int) -> Sequence[Base]:
+    """Return the rows that are hidden with a post: its own, or every week of an activity."""
+    row = load_row(kind, said_id)
+    list_series = hookspecs.get_post_sources()[kind].list_series
+    return list_series(row) if list_series else [row]
 
 
 def list_kinds(record: str) -> list[str]:

@@ -21,7 +21,7 @@ from micro_projects.disclosure.notices import page_queries as notice_page_querie
 from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web import paging
-from micro_projects.web.access import ANYONE, GUARDED, NOT_ALLOWED, TABLE, allow, may
+from micro_projects.web.access import ANYONE, GUARDED, NOT_ALLOWED, TABLE, allow
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -84,7 +84,7 @@ def list_posts(record: str, code: str) -> str:
         ),
         files=file_queries.by_ids(post.said_id for post in posts if post.kind == "file"),
         viewer=actor.person_id if actor else None,
-        may_hide=may(actor, "conduct.hide", place.id, place.path),
+        may_hide=actor is not None and actor.holds(frozenset(rules.CHAIN), place.path),
         kinds=rules.KINDS,
     )
 

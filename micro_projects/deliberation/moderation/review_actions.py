@@ -1,7 +1,8 @@
 """Moderation commands: report, hide at once, hold, decide, appeal, and view hidden text.
 
 A review goes to the first role in `rules.CHAIN` that has a holder with no conflict of interest. Nobody decides on a
-contribution that they wrote, reported or are named in, and nobody decides twice in one review.
+contribution that they wrote, reported or are named in, and nobody decides twice in one review. Oversight that concerns
+every office goes to a council member, or else back to its author.
 """
 
 from __future__ import annotations
@@ -36,14 +37,16 @@ from micro_projects.deliberation.moderation.models import (
 from micro_projects.deliberation.moderation.rules import MACHINE
 from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.disclosure.masks import actions as mask_actions
+from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.disclosure.masks import signed_copies
+from micro_projects.disclosure.masks.rules import DISTINCT_LENGTH
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.web.access import permit
+from micro_projects.web.access import NOT_ALLOWED, permit
 
 
 def report(by: Actor, words: Contribution | rules.PostKey, ground: str, text: str, now: datetime) -> Report:
@@ -67,8 +70,9 @@ def report(by: Actor, words: Contribution | rules.PostKey, ground: str, text: st
         require(review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
         require(review.state == "open" or review.edition < content.edition, rules.DECIDED)
     if review is None or review.state != "open":
-        deciders = review_queries.deciders(content.path, content, (by.id,), now)
-        review = _open_review(rules.PostKey(words.kind, words.said_id), content, deciders.office(), now)
+        key = rules.PostKey(words.kind, words.said_id)
+        deciders = review_queries.find_deciders(key, content, (by.id,), now)
+        review = _open_review(key, content, deciders.office(), now)
         notifications.to_office(review, deciders, notifications.REPORTED, now)
     row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
     db.session.add(row)
@@ -94,8 +98,14 @@ def recheck_edited_contribution(kind: str, said_id: int, now: datetime) -> None:
 def _escalate_if_all_recused(review: ModerationReview, now: datetime) -> None:
     """Escalate a moderation review to the next role if every holder of the current one is recused."""
     deciders = review_queries.load_deciders(review, now)
-    if review.office != rules.CHAIN[-1] and not deciders.holders[review.office] - deciders.apart:
+    if not deciders.find_eligible(review.office) and _can_escalate(review, deciders):
         _escalate_review(review, deciders, notifications.REPORTED, now)
+
+
+def _can_escalate(review: ModerationReview, deciders: review_queries.Deciders) -> bool:
+    """Return whether a later role can take a review. A reviewer's delay alone never hands it to the author."""
+    later = deciders.office(review.office)
+    return later != review.office and not (later == rules.AUTHOR and deciders.find_eligible(review.office))
 
 
 def _escalate_review(
@@ -136,19 +146,21 @@ def _open_review(
 def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: datetime) -> ModerationReview:
     """Hide a post until somebody else has reviewed it, and return the review.
 
-    If `by` is due to decide on another person's report of it, this is that decision.
+    If `by` is due to decide on another known person's report of it, this is that decision.
     """
     content = review_queries.get_contribution_text(*key)
     permit(by, "conduct.hide", content.place_id, content.path)
+    if refusal := find_hiding_bar(by, key, content, now):
+        raise Refused(refusal)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
     reason = _validate_reason(reason)
     review = review_queries.find_latest_review(*key)
     require(review is None or review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
-    if review is not None and review.state == "open" and may_decide(by, review, now):
+    if review is not None and is_second_person(by, review, now):
         decide(by, review, hide=True, ground=ground, reason=reason, now=now)
         return review
     require(not review_queries.has_hidden_before(by.id, key, content.edition), rules.OVERRULED)
-    office = next(role for role in rules.CHAIN if role in by.roles_in(content.path))
+    office = next(role for role in rules.REVIEWERS if role in by.roles_in(content.path))
     if review is None or review.state != "open":
         # Not random, because the preview and its confirmation must produce the same log entry.
         token = hashlib.sha256(f"{key.token}:{review.token if review else ''}".encode()).hexdigest()[:16]
@@ -166,6 +178,34 @@ def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: d
     log_entries.disclose_interim_hiding(review, hiding)
     signed_copies.request_redaction(by, review.token, ground, now)
     return review
+
+
+def find_hiding_bar(
+    by: Actor, key: rules.PostKey, content: rules.ContributionText, now: datetime
+) -> Refusal | None:
+    """Return why `by` may not hide a post, or None. A member may only where no office is impartial."""
+    roles = by.roles_in(content.path)
+    if roles.isdisjoint(rules.REVIEWERS):
+        return NOT_ALLOWED
+    deciders = review_queries.find_deciders(key, content, (), now)
+    if by.id in deciders.concerned:
+        return rules.OWN_OVERSIGHT
+    if not roles.isdisjoint(rules.CHAIN) or deciders.office() == rules.MEMBER:
+        return None
+    review = review_queries.find_latest_review(*key)
+    return None if review and review.state == "open" and may_decide(by, review, now) else NOT_ALLOWED
+
+
+def is_second_person(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    """Return whether hiding a reported post would be `by`'s decision on it, with no further review."""
+    return review.state == "open" and may_decide(by, review, now) and not needs_second_person(review, now)
+
+
+def needs_second_person(review: ModerationReview, now: datetime) -> bool:
+    """Return whether only visitors, or those whom it oversees, have reported a post."""
+    return review.state == "open" and not review_queries.has_known_reporter(
+        review.id, excluding=review_queries.load_deciders(review, now).concerned
+    )
 
 
 def hold_post(by: Actor, key: rules.PostKey, now: datetime) -> None:
@@ -199,8 +239,8 @@ def _assign_reviewer(review: ModerationReview, now: datetime, *, is_held: bool =
 
 def _mask_post(review: ModerationReview, now: datetime) -> None:
     """Replace the reviewed post and its unsigned copies with a placeholder."""
-    row = post_queries.load_row(review.kind, review.said_id)
-    mask_actions.hide(review.token, row, review.place_id, now, held=review.state == "held")
+    for row in post_queries.load_series(review.kind, review.said_id):
+        mask_actions.hide(review.token, row, review.place_id, now, held=review.state == "held")
 
 
 def _show_again(by: Actor, review: ModerationReview, now: datetime) -> None:
@@ -216,13 +256,17 @@ def _show_again(by: Actor, review: ModerationReview, now: datetime) -> None:
 def decide(by: Actor, review: ModerationReview, hide: bool, ground: str, reason: str, now: datetime) -> None:
     """Make a review's first decision: hide the post or let the public read it, and notify the reporters.
 
-    Hiding requires a ground, starts the appeal period, notifies the author and is published in the log.
+    Hiding requires a ground, starts the appeal period, notifies the author and is published in the log. If it
+    `needs_second_person`, the post is only hidden until their review.
     """
     permit(by, "conduct.decide", review.place_id, review.path)
     require(review.state in rules.UNDECIDED, WRONG_STATE)
     reason = _validate_reason(reason)
     require(not hide or ground in rules.GROUNDS, rules.NO_GROUND)
     office = _require_deciding_role(by, review, now)
+    if hide and needs_second_person(review, now):
+        hide_at_once(by, rules.PostKey(review.kind, review.said_id), ground, reason, now)
+        return
     was_suspended = review.state == "suspended"
     if hide:
         _require_no_quotation(review, reason)
@@ -308,13 +352,43 @@ def decide_appeal(by: Actor, review: ModerationReview, uphold: bool, reason: str
     log_entries.appeal_decided(review, uphold, reason, office, now)
 
 
+def abridge(by: Actor, review: ModerationReview, passages: str, now: datetime) -> None:
+    """Publish one's own oversight without these passages, one a line, and without its files."""
+    permit(by, "conduct.abridge", review.place_id, review.path)
+    require(may_abridge(by, review, now), rules.NOT_YOURS)
+    _mask_post(review, now)
+    texts = mask_queries.list_originals(review.token)
+    lines = [line.strip() for line in clean_paragraphs(passages).splitlines() if line.strip()]
+    require(lines or mask_queries.list_files(review.token), rules.NO_PASSAGE, line=1, least=DISTINCT_LENGTH)
+    for number, line in enumerate(lines, 1):
+        is_quoted = line in texts or (len(line) >= DISTINCT_LENGTH and any(line in text for text in texts))
+        require(is_quoted, rules.NO_PASSAGE, line=number, least=DISTINCT_LENGTH)
+    hiding = review_queries.decisions(review.id).get(False) or review_queries.find_interim_hiding(review.id)
+    ground = (hiding or review_queries.reports(review.id)[0]).ground
+    audit_trail.apply_transition(review, MACHINE, "abridge", by=by, at=now)
+    signed_copies.withdraw_requests(by, review.token, now)
+    mask_actions.narrow(review.token, lines)
+    notifications.notify(review_queries.reporters(review.id), notifications.HID, review, now)
+    log_entries.disclose_abridgement(review, now)
+    signed_copies.request_redaction(by, review.token, ground, now)
+
+
+def may_abridge(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    """Return whether `by` wrote a post that nobody impartial is left to review."""
+    return (
+        by.person_id == review.author_id
+        and review.state in rules.WAITING
+        and review_queries.load_deciders(review, now).resolve_role(review.office) == rules.AUTHOR
+    )
+
+
 def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime) -> str:
     """Return a hidden contribution's text, recording the viewing in the audit trail and the public count.
 
     Raises `Refused` (403) unless `may_read` allows it.
     """
     permit(by, "conduct.read_hidden", review.place_id, review.path)
-    require(review.state in rules.HIDING, WRONG_STATE)
+    require(review.state in rules.MASKING, WRONG_STATE)
     reason = _validate_reason(reason)
     require(may_read(by, review, now), rules.NOT_YOURS)
     db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
@@ -353,8 +427,8 @@ def note_overdue(by: Actor, review: ModerationReview, now: datetime) -> None:
     audit_trail.write_audit_entry(
         by, "conduct.overdue", _to_subject(review), now, office=office, until=until.isoformat()
     )
-    if office != rules.CHAIN[-1]:
-        deciders = review_queries.load_deciders(review, now)
+    deciders = review_queries.load_deciders(review, now)
+    if _can_escalate(review, deciders):
         msgid = notifications.TO_REVIEW if review.state == "held" else notifications.OVERDUE
         _escalate_review(review, deciders, msgid, now)
         # A harmful text cannot wait for somebody's return, so the review moves on, but nobody is published as late.
@@ -368,25 +442,32 @@ def note_overdue(by: Actor, review: ModerationReview, now: datetime) -> None:
 
 def may_decide(by: Actor, review: ModerationReview, now: datetime) -> bool:
     """Return whether `by` holds a role that decides the review and is not recused from it."""
-    return bool(_find_role(by, review)) and by.id not in review_queries.load_deciders(review, now).apart
+    return bool(_find_role(by, review, now))
 
 
-def _find_role(by: Actor, review: ModerationReview) -> str:
+def _find_role(by: Actor, review: ModerationReview, now: datetime) -> str:
     """Return the role in which `by` would decide the review, or ""."""
-    roles = (review.office, *(rules.HOLD_REVIEWERS if review.state == "held" else ()))
+    if not by.holds(frozenset(rules.REVIEWERS), review.path):
+        return ""
+    deciders = review_queries.load_deciders(review, now)
+    if by.id in deciders.apart:
+        return ""
+    roles = (deciders.resolve_role(review.office), *(rules.HOLD_REVIEWERS if review.state == "held" else ()))
     return next((role for role in roles if role in by.roles_in(review.path)), "")
 
 
 def _require_deciding_role(by: Actor, review: ModerationReview, now: datetime) -> str:
     """Return the role in which `by` decides the review; raises `Refused` if they may not."""
-    require(may_decide(by, review, now), rules.NOT_YOURS)
-    return _find_role(by, review)
+    role = _find_role(by, review, now)
+    require(role, rules.NOT_YOURS)
+    return role
 
 
 def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit.
 
     A hidden proposal still has to be screened, put to the council and approved, so every office may view it.
+    So may a problem report's handler, a finding's addressees, and auditors for all oversight.
     """
     decider_ids = {row.by_id for row in review_queries.decisions(review.id).values()}
     if by.id in decider_ids or (review.state in rules.WAITING and may_decide(by, review, now)):
@@ -394,6 +475,11 @@ def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     if review.kind == "proposal" and by.holds(frozenset(rules.CHAIN), review.path):
         return True
     is_auditor = by.holds(frozenset({"auditor"}), review.path)
+    if oversight := hookspecs.find_oversight(rules.PostKey(review.kind, review.said_id), now):
+        return is_auditor or by.id in oversight.addressee_ids
+    has_handler = hookspecs.check_post_handler.is_implemented(review.kind)
+    if has_handler and hookspecs.check_post_handler(review.kind, review.said_id, by):
+        return True
     return is_auditor and bool(hookspecs.check_audit_covers_place(by, review.path, now))
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Account
 from micro_projects.deliberation.moderation import hookspecs, post_queries, rules
 from micro_projects.deliberation.moderation.models import (
     Contribution,
@@ -97,7 +98,7 @@ def with_earlier_texts(review: ModerationReview, now_said: ContributionText) -> 
     """Return a reported post's current content `now_said`, with its earlier reported or still displayed versions
     prepended to the text. For a hidden post these are the originals.
     """
-    if review.state in rules.HIDING and (originals := mask_queries.list_originals(review.token)):
+    if review.state in rules.MASKING and (originals := mask_queries.list_originals(review.token)):
         return now_said._replace(text="\n\n".join(originals))
     return now_said._replace(text="\n\n".join([*list_earlier_texts(review, now_said), now_said.text]))
 
@@ -143,6 +144,13 @@ def reporters(review_id: int) -> set[int]:
     return set(db.session.scalars(select(Report.reporter_id).where(Report.review_id == review_id)))
 
 
+def has_known_reporter(review_id: int, excluding: Collection[int]) -> bool:
+    """Return whether somebody reported a post while signed in. A visitor could be anybody, even its reviewer."""
+    query = select(Report.id).join(Account, Account.person_id == Report.reporter_id)
+    query = query.where(Report.review_id == review_id, Report.reporter_id.not_in(excluding))
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def decisions(review_id: int) -> dict[bool, ModerationDecision]:
     """Return a review's decisions: key False holds the initial decision, key True the decision on appeal."""
     rows = db.session.scalars(select(ModerationDecision).where(ModerationDecision.review_id == review_id))
@@ -171,7 +179,7 @@ def has_hidden_before(person_id: int, key: rules.PostKey, edition: int) -> bool:
 def list_own_hidden_tokens(person_id: int) -> Sequence[str]:
     """Return the tokens of the reviews that keep a person's posts from the public."""
     query = select(ModerationReview.token).filter_by(author_id=person_id).order_by(ModerationReview.id)
-    return db.session.scalars(query.where(ModerationReview.state.in_(rules.HIDING))).all()
+    return db.session.scalars(query.where(ModerationReview.state.in_(rules.MASKING))).all()
 
 
 def is_own_hidden_file(actor: Actor, file: File) -> bool:
@@ -198,12 +206,24 @@ class Deciders:
 
     holders: Mapping[str, frozenset[int]]
     apart: frozenset[int]
+    concerned: frozenset[int] = frozenset()
+    """Those whose own office or work the post oversees."""
+    is_oversight: bool = False
+
+    def find_eligible(self, role: str) -> frozenset[int]:
+        """Return who may decide in a role."""
+        return self.holders[role] if role == rules.AUTHOR else self.holders[role] - self.apart
+
+    def resolve_role(self, assigned: str) -> str:
+        """Return who decides now. Oversight moves on if the assigned office has become concerned or vacant."""
+        return self.office(assigned) if self.is_oversight and not self.find_eligible(assigned) else assigned
 
     def office(self, after: str = "") -> str:
         """Return the role that should decide a moderation review: the first after `after` in the escalation order
         with a non-recused holder, or else the last role.
         """
-        return rules.choose_deciding_role(self.holders, self.apart, after)
+        choose = rules.choose_oversight_reviewer if self.is_oversight else rules.choose_deciding_role
+        return choose(self.holders, self.apart, after)
 
 
 def deciders(path: str, said: ContributionText, also: Sequence[int], now: datetime) -> Deciders:
@@ -235,6 +255,26 @@ def deciders(path: str, said: ContributionText, also: Sequence[int], now: dateti
     return Deciders(by_office, frozenset(recused))
 
 
+def find_deciders(key: rules.PostKey, said: ContributionText, also: Sequence[int], now: datetime) -> Deciders:
+    """Return who may decide on a post. Oversight also recuses every office that it concerns or names."""
+    usual = deciders(said.path, said, also, now)
+    oversight = hookspecs.find_oversight(key, now)
+    if oversight is None:
+        return usual
+    holders = people_queries.holders(said.path, now, (*rules.CHAIN, rules.MEMBER))
+    involved_ids = oversight.concerned_ids | {
+        holder.person_id
+        for holder in holders
+        if rules.mentions_any_name(said.text, [holder.name, rules.OFFICES.get(holder.role, "")])
+    }
+    concerned = involved_ids.union(*(ids for ids in usual.holders.values() if ids & involved_ids))
+    fallbacks = {
+        rules.MEMBER: frozenset(holder.person_id for holder in holders if holder.role == rules.MEMBER),
+        rules.AUTHOR: frozenset({said.author_id}),
+    }
+    return Deciders({**usual.holders, **fallbacks}, usual.apart | concerned, concerned, is_oversight=True)
+
+
 def load_deciders(review: ModerationReview, now: datetime) -> Deciders:
     """Return who may decide a review, excluding whoever reported or hid the post or has already decided on it."""
     earlier: list[ModerationDecision | InterimHiding | None] = [
@@ -243,7 +283,7 @@ def load_deciders(review: ModerationReview, now: datetime) -> Deciders:
     ]
     involved_ids = [*reporters(review.id), *(row.by_id for row in earlier if row)]
     content = with_earlier_texts(review, get_contribution_text(review.kind, review.said_id))
-    return deciders(review.path, content, involved_ids, now)
+    return find_deciders(rules.PostKey(review.kind, review.said_id), content, involved_ids, now)
 
 
 def still_disclosed(review: ModerationReview, ground: str, words: str) -> list[log_queries.QuotingPart]:

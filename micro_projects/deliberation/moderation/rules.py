@@ -68,6 +68,11 @@ KINDS = COUNTED_KINDS | {
     "partner_offer": N_("共建单位的资源"),
 }
 """Every kind of post that can be reported and hidden. `portal/post_sources.py` says where each is stored."""
+OVERSIGHT_KINDS = (
+    *("finding", "finding_answer", "finding_review", "audit_response"),
+    *("inspection", "supervisor_report", "milestone_check", "file"),
+)
+"""Kinds of post that may examine an office's work."""
 GROUNDS = {
     "personal": N_("公开了别人的个人信息"),
     "insult": N_("辱骂、攻击他人"),
@@ -87,12 +92,19 @@ OFFICES = {
 }
 """Roles that decide reports, in escalation order. An appeal goes to a later role than the one that decided."""
 CHAIN = tuple(OFFICES)
+MEMBER = "council_member"
+AUTHOR = "author"
+REVIEWERS = OFFICES | {MEMBER: N_("与此事无关的议事会成员"), AUTHOR: N_("作者本人")}
+"""The offices, and who takes their place when a finding, supervisor's report or audit concerns them all."""
+_DECIDERS = " ".join((*CHAIN, MEMBER))
 HIDING = ("held", "suspended", "hidden", "appealed", "confirmed")
 """Review states in which the public cannot read the post."""
 UNDECIDED = ("open", "held", "suspended")
 """Review states before the first decision: reported, held before publication, or hidden in the interim."""
 WAITING = (*UNDECIDED, "appealed")
 """Review states in which an office owes a decision."""
+MASKING = (*HIDING, "abridged")
+"""Review states in which some or all of the text is kept aside."""
 SHOWN_AGAIN = ("released", "restored")
 HOLD_REVIEWERS = ("moderator", "officer")
 """Roles that may decide on a held post, whichever office it is assigned to."""
@@ -102,6 +114,7 @@ HOLD_MODES = {
     "all": N_("全部先审核再公开"),
 }
 """The operator's choices for review before publication, from the least strict."""
+LONGEST_PASSAGES = 3_000
 LONGEST_WORD_LIST = 50_000
 SHORTEST_QUOTATION = 6
 """Shorter lines of a post may appear in a public reason by chance."""
@@ -109,23 +122,28 @@ SHORTEST_QUOTATION = 6
 MACHINE = Machine(
     "words_review",
     (
-        step("open", "keep", "kept", " ".join(CHAIN), "conduct"),
-        step("open", "hide", "hidden", " ".join(CHAIN), "conduct"),
+        step("open", "keep", "kept", _DECIDERS, "conduct"),
+        step("open", "hide", "hidden", _DECIDERS, "conduct"),
         step("open", "hold", "held", CLOCK, "conduct"),
-        step("open", "suspend", "suspended", " ".join(CHAIN), "conduct"),
-        step("held", "keep", "released", " ".join(CHAIN), "conduct"),
-        step("held", "hide", "hidden", " ".join(CHAIN), "conduct"),
-        step("suspended", "keep", "released", " ".join(CHAIN), "conduct"),
-        step("suspended", "hide", "hidden", " ".join(CHAIN), "conduct"),
+        step("open", "suspend", "suspended", _DECIDERS, "conduct"),
+        step("held", "keep", "released", _DECIDERS, "conduct"),
+        step("held", "hide", "hidden", _DECIDERS, "conduct"),
+        step("suspended", "keep", "released", _DECIDERS, "conduct"),
+        step("suspended", "hide", "hidden", _DECIDERS, "conduct"),
         # The author of a proposal writes a new version instead of appealing.
         step("hidden", "rewrite", "confirmed", "resident worker", "conduct"),
         step("hidden", "appeal", "appealed", "resident worker", "conduct"),
         # The appeal period expired, so the decision becomes final.
         step("hidden", "close", "confirmed", CLOCK, "conduct"),
-        step("appealed", "confirm", "confirmed", "affairs officer district", "conduct"),
-        step("appealed", "restore", "restored", "affairs officer district", "conduct"),
+        step("appealed", "confirm", "confirmed", "affairs officer district council_member", "conduct"),
+        step("appealed", "restore", "restored", "affairs officer district council_member", "conduct"),
+        # Nobody impartial is left, so the author publishes it without the passage.
+        *(
+            step(state, "abridge", "abridged", "resident", "conduct")
+            for state in ("open", "suspended", "appealed")
+        ),
     ),
-    finals=("kept", "released", "confirmed", "restored"),
+    finals=("kept", "released", "confirmed", "restored", "abridged"),
 )
 
 TOO_MANY = Refusal(
@@ -183,6 +201,24 @@ OVERRULED = Refusal(
     N_("有新的理由，请由另一位召集人或专员来隐藏。"),
     403,
 )
+OWN_OVERSIGHT = Refusal(
+    "own_oversight",
+    N_("这项监督记录涉及您的岗位或您经办的工作，不能由您隐藏。"),
+    N_("内容不当的，请举报，由与此事无关的人处理。"),
+    403,
+)
+NO_IMPARTIAL_CONFIRMER = Refusal(
+    "no_impartial_confirmer",
+    N_("这项监督记录涉及负责确认遮盖的部门，不能直接遮盖。"),
+    N_("请先举报，由与此事无关的人隐藏后再遮盖；有法院裁判的，请选择该理由。"),
+    403,
+)
+NO_PASSAGE = Refusal(
+    "no_passage",
+    N_("第%(line)d行不是原文中的语句，或者少于%(least)d个字。"),
+    N_("请从原文复制要略去的语句，每行一处。"),
+    422,
+)
 QUOTES_POST = Refusal(
     "reason_quotes_post", N_("说明里照抄了要隐藏的内容。"), N_("说明会公开，请删掉照抄的话。"), 422
 )
@@ -220,6 +256,15 @@ class ContributionText(NamedTuple):
     """Version number of the current text, from 1."""
 
 
+class Oversight(NamedTuple):
+    """The people whom a finding, supervisor's report or audit is about."""
+
+    concerned_ids: frozenset[int]
+    """Those whose office or work it examines. They neither hide it nor review its hiding."""
+    addressee_ids: frozenset[int] = frozenset()
+    """Those who answer it, and so may read it while it is hidden."""
+
+
 class Hidden(NamedTuple):
     """Details of a hidden contribution: the review's token, the ground and reason, and which role hid it when."""
 
@@ -240,7 +285,7 @@ class Hidden(NamedTuple):
     @property
     def office_word(self) -> str:
         """The label of the role that hid the post, as an untranslated message id."""
-        return OFFICES[self.office]
+        return REVIEWERS[self.office]
 
 
 def next_allowed_time(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
@@ -275,6 +320,14 @@ def choose_deciding_role(
     chain = CHAIN[CHAIN.index(after) + 1 :] if after else CHAIN
     eligible = [office for office in chain if set(holders.get(office, ())) - set(apart)]
     return eligible[0] if eligible else CHAIN[-1]
+
+
+def choose_oversight_reviewer(
+    holders: Mapping[str, Collection[int]], apart: Collection[int], after: str = ""
+) -> str:
+    """Return who reviews oversight: the first impartial office after `after`, else a member, else its author."""
+    later = CHAIN[list(REVIEWERS).index(after) + 1 :] if after else CHAIN
+    return next((role for role in (*later, MEMBER) if set(holders.get(role, ())) - set(apart)), AUTHOR)
 
 
 def parse_post_token(token: str) -> PostKey | None:

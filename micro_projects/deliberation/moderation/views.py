@@ -24,6 +24,7 @@ from micro_projects.deliberation.moderation import (
 )
 from micro_projects.deliberation.moderation.blueprint import bp
 from micro_projects.deliberation.moderation.forms import (
+    AbridgeForm,
     AppealForm,
     DecideAppealForm,
     DecideForm,
@@ -40,7 +41,7 @@ from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
-from micro_projects.web.access import allow, may, permit
+from micro_projects.web.access import NOT_ALLOWED, allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import TransactionFactory, handle_form
@@ -110,7 +111,7 @@ def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     if review is not None and review.state == "released":
         review = None
     actor = get_actor_or_none()
-    may_hide = may(actor, "conduct.hide", content.place_id, content.path)
+    may_hide = actor is not None and not review_actions.find_hiding_bar(actor, key, content, now())
     own_report = _find_own_report(review) if review is not None else None
     hidden = review is not None and review.state in rules.HIDING
     return render_template(
@@ -141,6 +142,8 @@ def hide(token: str) -> ResponseReturnValue:
     key = review_queries.get_post_key(token)
     content = review_queries.get_contribution_text(*key)
     permit(actor, "conduct.hide", content.place_id, content.path)
+    bar = review_actions.find_hiding_bar(actor, key, content, now())
+    require(bar is not NOT_ALLOWED, NOT_ALLOWED)
 
     def render_form(refused: Refused | None) -> ResponseReturnValue:
         review = review_queries.find_latest_review(*key)
@@ -153,7 +156,9 @@ def hide(token: str) -> ResponseReturnValue:
             what=rules.KINDS[key.kind],
             files=[file for file in review_queries.list_attachments(key) if file.public],
             is_proposal=key.kind == "proposal",
-            decides=review and review.state == "open" and review_actions.may_decide(actor, review, now()),
+            series_size=len(post_queries.load_series(*key)),
+            report_url=url_for("conduct.report", token=token) if bar else "",
+            decides=review and review_actions.is_second_person(actor, review, now()),
             extra=format_refusal_lines(refused),
         )
 
@@ -186,26 +191,28 @@ def _render_review_page(
     at = now()
     decisions = review_queries.decisions(review.id)
     was_hidden = False in decisions and decisions[False].outcome == "hide"
-    is_staff = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
+    deciding = (
+        actor is not None and review.state in rules.WAITING and review_actions.may_decide(actor, review, at)
+    )
+    handles = deciding or (
+        _has_decided(actor, decisions) and may(actor, "conduct.decide", review.place_id, review.path)
+    )
+    abridging = actor is not None and review_actions.may_abridge(actor, review, at)
+    holds_office = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
+    is_staff = holds_office or handles
     own_report = None if is_staff else _find_own_report(review)
     is_author = actor is not None and actor.person_id == review.author_id
-    is_party = is_staff or own_report is not None or (is_author and review.state != "open")
+    is_party = is_staff or abridging or own_report is not None or (is_author and review.state != "open")
     require(is_party or review.state not in ("open", "kept"), rules.NO_REVIEW)
-    deciding = (
-        is_staff
-        and review.state in rules.WAITING
-        and review_actions.may_decide(_assert_signed_in(actor), review, at)
-    )
-    handles = deciding or (is_staff and _has_decided(actor, decisions))
     content = review_queries.get_contribution_text(review.kind, review.said_id)
     record_version(content.edition)
-    may_read_hidden = review.state in rules.HIDING and may(
+    may_read_hidden = review.state in rules.MASKING and may(
         actor, "conduct.read_hidden", review.place_id, review.path
     )
     may_redact = may(actor, "redaction.request", review.place_id, review.path)
-    is_masked = may_redact and review.state != "held" and bool(mask_queries.list_masks(review.token))
+    is_masked = is_staff and review.state != "held" and bool(mask_queries.list_masks(review.token))
     # A kept contribution can be edited and then hidden by a later review.
-    hiding = review.state in rules.HIDING or (is_staff and bool(hidden_of({review.kind: [review.said_id]})))
+    hiding = review.state in rules.MASKING or (is_staff and bool(hidden_of({review.kind: [review.said_id]})))
     is_first_reader = deciding and review.state in rules.UNDECIDED
     sees_content = words is not None or is_author or is_first_reader or (is_staff and not hiding)
     shown_review = (is_author and review_queries.find_latest_review(review.kind, review.said_id)) or review
@@ -228,7 +235,7 @@ def _render_review_page(
         sees_content=sees_content,
         is_party=is_party,
         post_token=key.token,
-        is_public=is_staff and post_queries.is_public(key),
+        is_public=holds_office and post_queries.is_public(key),
         interim=interim,
         hid_it=interim is not None and actor is not None and interim.by_id == actor.id,
         redactions=redaction_queries.list_in_force(review.token) if was_shown_again else [],
@@ -243,10 +250,13 @@ def _render_review_page(
         second=decisions.get(True),
         appeal=review_queries.appeal(review.id),
         # Only those handling the review see the reports, which could identify a reporter.
-        reports=review_queries.reports(review.id) if handles else [],
+        reports=review_queries.reports(review.id) if handles or abridging else [],
         handles=handles,
         works=is_staff,
         deciding=deciding,
+        abridging=abridging,
+        needs_second=deciding and review_actions.needs_second_person(review, at),
+        may_redact=may_redact,
         author=is_author,
         may_appeal=can_appeal and (at < review.due_at or days_owed),
         days_owed=days_owed,
@@ -259,6 +269,7 @@ def _render_review_page(
             "decide": DecideForm(formdata=None, ground=interim.ground if interim else None),
             "appeal": AppealForm(formdata=None),
             "decide_appeal": DecideAppealForm(formdata=None),
+            "abridge": AbridgeForm(formdata=None),
             "read": ReadForm(formdata=None),
         }
         | forms,
@@ -272,7 +283,7 @@ def _describe_post(
 ) -> dict[str, Any]:
     """Return the template context that shows a reviewed post to somebody who may read it."""
     files = review_queries.list_attachments(rules.PostKey(review.kind, review.said_id))
-    if review.state not in rules.HIDING:
+    if review.state not in rules.MASKING:
         return {
             "content": content,
             "earlier": review_queries.list_earlier_texts(review, content),
@@ -363,6 +374,20 @@ def decide_appeal(token: str) -> ResponseReturnValue:
         review_actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
     return _handle_review_form(token, "decide_appeal", form, record_appeal_decision, publish)
+
+
+@bp.post("/words/reviews/<token>/abridge")
+@allow("conduct.abridge")
+def abridge(token: str) -> ResponseReturnValue:
+    """Publish the author's finding or report without the passages that they leave out."""
+    form = AbridgeForm()
+    return _handle_review_form(
+        token,
+        "abridge",
+        form,
+        lambda row, at: review_actions.abridge(get_actor(), row, form.passages.data or "", at),
+        publish,
+    )
 
 
 @bp.post("/words/reviews/<token>/words")

@@ -53,6 +53,8 @@ def request(
     be redacted, or another request is pending. Copies of the parts in published corrections are requested with it.
     """
     row = _store_request(by, entry, log, names, ground, reference, now)
+    if ground != "court":
+        disclosure_hookspecs.require_impartial_confirmer(entry, row.files.split(), row.office, now)
     if request_together(
         by, find_in_corrections(entry, names), cause=row.code, ground=ground, reference=reference, now=now
     ):

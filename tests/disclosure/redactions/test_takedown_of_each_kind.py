@@ -9,10 +9,11 @@ from builders.markers import extract_text, find_stored
 from micro_projects.community.people import queries as people_queries
 from micro_projects.db.engine import create_engine
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
-from micro_projects.deliberation.moderation import post_queries, review_actions
+from micro_projects.deliberation.moderation import post_queries, review_actions, review_queries
 from micro_projects.demo import snapshot
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.masks import queries as mask_queries
+from micro_projects.disclosure.masks import signed_copies
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
@@ -73,13 +74,22 @@ def read_texts(post):
 
 def take_down(post):
     with begin_write() as now:
-        officer, district = (
+        officer, district, affairs = (
             people_queries.actor(people_queries.account(login).person_id, now)
-            for login in ("officer", "district")
+            for login in ("officer", "district", "affairs")
         )
-        review = review_actions.hide_at_once(officer, post.key, "insult", "辱骂邻居。", now)
+        content = review_queries.get_contribution_text(*post.key)
+        hider = next(
+            by
+            for by in (officer, district, affairs)
+            if not review_actions.find_hiding_bar(by, post.key, content, now)
+        )
+        review = review_actions.hide_at_once(hider, post.key, "insult", "辱骂邻居。", now)
+        if hider is affairs:
+            signed_copies.request_redaction(officer, review.token, "insult", now)
+        confirmer = officer if hider is district else district
         for request in redaction_queries.list_requested(review.token)[:1]:
-            redaction_actions.confirm(district, request, db.session.get_one(Log, request.log_id), now)
+            redaction_actions.confirm(confirmer, request, db.session.get_one(Log, request.log_id), now)
 
 
 def test_no_table_page_or_export_keeps_a_post_that_was_taken_down(inside, client, tmp_path):

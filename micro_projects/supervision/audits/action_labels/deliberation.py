@@ -139,6 +139,7 @@ WORDS = {
     "standing_committee.drop": N_("没有设立常务委员会"),
     "standing_committee.replace": N_("常务委员会由新一届取代"),
     "standing_committee.set": N_("设立常务委员会"),
+    "words_review.abridge": N_("略去不当内容后公开"),
     "words_review.appeal": N_("对隐藏发言申诉"),
     "words_review.close": N_("隐藏发言的申诉期结束"),
     "words_review.confirm": N_("维持隐藏"),
