@@ -28,6 +28,7 @@ from micro_projects.neighbourhood.problem_reports.mobile_pages import phone_task
 from micro_projects.neighbourhood.problem_reports.urgent_actions import gate_opened
 from micro_projects.neighbourhood.service_requests import defect_queries, page_queries, queries, rules
 from micro_projects.neighbourhood.service_requests.actions import open_unsolved
+from micro_projects.neighbourhood.service_requests.hidden_reports import is_handler
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.supervision.evaluations import hookspecs as evaluation_hookspecs
@@ -82,6 +83,7 @@ BINDINGS = (
     moderation_hookspecs.get_contributions.bind("matter", queries.load_contribution_texts),
     file_hookspecs.select_sole_file_reader.bind("matter", queries.photo_only_for),
     moderation_hookspecs.get_contribution_photo.bind("matter", queries.photo_of),
+    moderation_hookspecs.check_post_handler.bind("matter", is_handler),
     moderation_hookspecs.find_confidants.bind("matter", page_queries.confided_to),
     execution_hookspecs.count_contractor_defects.bind(defect_queries.count_contractor_defects),
     next_step_hookspecs.list_next_steps.bind("neighbourhood", list_next_steps),

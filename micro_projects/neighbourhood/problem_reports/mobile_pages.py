@@ -56,6 +56,7 @@ def page(matter: ServiceRequest, who: Actor) -> str:
         "neighbourhood/problem_reports/phone.html",
         service_request=matter,
         reports=[entry for entry in reports if entry.id not in hidden],
+        has_hidden=bool(hidden),
         form=Answer(formdata=None),
         rules=rules,
         is_handler=is_handler,

@@ -15,6 +15,7 @@ from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.deliberation.moderation import holding
 from micro_projects.execution.imported import queries as imported_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
@@ -23,6 +24,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_paragraphs
+from micro_projects.neighbourhood.problem_reports.rules import ME_TOO
 from micro_projects.neighbourhood.service_requests import log_entries, notifications, queries, rules
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, pack_of
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
@@ -118,6 +120,8 @@ def record_report(
     moderation and write the audit entry.
     """
     reporter, helper, is_public = who
+    is_held = (text != ME_TOO or photo is not None) and holding.covers_text(text, made.place_id)
+    is_public |= is_held  # one review is enough for a visitor's text
     made.helper_id = helper.id if helper else None
     alt = " ".join(text.split())  # the report doubles as the photo's alt text
     file = (
@@ -128,7 +132,9 @@ def record_report(
     entry = add_history_entry(
         made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=is_public
     )
-    moderation_actions.register_contribution("matter", entry.id, reporter.id, made.place_id, now)
+    moderation_actions.register_contribution(
+        "matter", entry.id, reporter.id, made.place_id, now, may_hold=is_held
+    )
     on_behalf_of = reporter.id if helper else None
     audit_trail.write_audit_entry(
         helper or reporter, "matter.report", made.ref, now, on_behalf_of=on_behalf_of, kind=made.kind

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, String, and_, cast, exists, func, or_, select, true
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -18,7 +18,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.deliberation.moderation.rules import ContributionText
+from micro_projects.disclosure.masks.queries import select_original
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
@@ -107,9 +109,13 @@ def get_complaint_text(matter: ServiceRequest) -> str:
 
 
 def load_complaint_texts(ids: Sequence[int]) -> dict[int, str]:
-    """Return the reporters' text for each of several service requests, by id."""
+    """Return the reporters' text for each of several service requests, by id.
+
+    It includes held and hidden text, since whoever that names is still recused.
+    """
+    written = select_original(ServiceRequestEvent.text, cast(ServiceRequestEvent.id, String))
     query = (
-        select(ServiceRequest.id, ServiceRequest.joined_id, ServiceRequestEvent.text)
+        select(ServiceRequest.id, ServiceRequest.joined_id, written)
         .join(ServiceRequestEvent, ServiceRequest.id == ServiceRequestEvent.matter_id)
         .where(
             ServiceRequest.id.in_(ids) | ServiceRequest.joined_id.in_(ids),
@@ -428,7 +434,9 @@ def is_not_hidden() -> ColumnElement[bool]:
     merged into it.
     """
     hidden = select(ServiceRequestEvent.matter_id).where(
-        ServiceRequestEvent.id.in_(moderation_queries.hidden_ids("matter")),
+        ServiceRequestEvent.id.in_(
+            moderation_queries.hidden_ids("matter").where(ModerationReview.state != "held")
+        ),
         ServiceRequestEvent.act == "report",
     )
     neighbour = get_alias(ServiceRequest, "neighbour")

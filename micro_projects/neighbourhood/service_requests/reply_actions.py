@@ -7,6 +7,7 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.deliberation.moderation import actions as moderation_actions
+from micro_projects.deliberation.moderation import holding
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.mentions import names_person
@@ -75,10 +76,13 @@ def deny(by: Actor, matter: ServiceRequest, text: str, now: datetime, *, helper:
     _require_reporter(by, matter, helper)
     require(MACHINE.can(matter.state, "reopen"), WRONG_STATE)
     text = clean_public_text(text)
-    is_public = helper is not None or queries.has_account(by.id)
+    is_held = holding.covers_text(text, matter.place_id)
+    is_public = is_held or helper is not None or queries.has_account(by.id)
     entry = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=is_public)
     _notify_if_assisted(by, matter, helper, now)
-    moderation_actions.register_contribution("matter", entry.id, by.id, matter.place_id, now)
+    moderation_actions.register_contribution(
+        "matter", entry.id, by.id, matter.place_id, now, may_hold=is_held
+    )
     if matter.reopened == rules.MOST_REOPENED:
         _close_request(by, helper, matter, "fail", now)
         return
