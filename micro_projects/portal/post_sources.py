@@ -45,6 +45,7 @@ from micro_projects.execution.acceptance.models import (
     ImpressionAnswer,
 )
 from micro_projects.execution.activities.models import Activity
+from micro_projects.execution.activities.queries import list_series
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.imported.models import ImportedProject
@@ -254,12 +255,15 @@ def _list_project_sources() -> dict[str, PostSource]:
             Project.proposal_id.is_(None),
         ),
         "imported_project": PostSource(imported, imported.id, ("imported_project",), imported_query),
-        "activity": _in_record(
-            "project",
-            Activity.id,
-            Activity.project_id,
-            _select_last_act(AuditEntry.person_id, "project.schedule_activity"),
-            [Activity.title_told, *_redact(Activity.venue), Activity.contact, *_redact(Activity.reason)],
+        "activity": replace(
+            _in_record(
+                "project",
+                Activity.id,
+                Activity.project_id,
+                _select_last_act(AuditEntry.person_id, "project.schedule_activity"),
+                [Activity.title_told, *_redact(Activity.venue), Activity.contact, *_redact(Activity.reason)],
+            ),
+            list_series=list_series,
         ),
         "quotation": _in_record(
             "project",

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, replace
+from collections.abc import Collection
+from dataclasses import asdict, fields, replace
 from datetime import datetime, timedelta
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -62,9 +63,11 @@ def schedule_activities(
         for shift in (timedelta(weeks=week) for week in range(weeks))
     ]
     _check_times(project, plans)
+    first = len(queries.list_activities(project)) + 1
+    series = first if weeks > 1 else None
     activities = [
-        Activity(project=project, place_id=project.place_id, number=number, **asdict(weekly))
-        for number, weekly in enumerate(plans, len(queries.list_activities(project)) + 1)
+        Activity(project=project, place_id=project.place_id, number=number, series=series, **asdict(weekly))
+        for number, weekly in enumerate(plans, first)
     ]
     db.session.add_all(activities)
     db.session.flush()
@@ -76,22 +79,54 @@ def schedule_activities(
     return activities
 
 
-def change_activity(by: Actor, activity: Activity, plan: Plan, now: datetime, reason: str = "") -> None:
-    """Correct or postpone an activity, or put back a cancelled one. Nobody loses their place."""
+def change_activity(
+    by: Actor, activity: Activity, plan: Plan, now: datetime, reason: str = "", *, as_series: bool = False
+) -> None:
+    """Correct or postpone an activity, or put back a cancelled one. Nobody loses their place.
+
+    `as_series` makes the same change to its later weeks.
+    """
     project = activity.project
-    old_start = activity.starts_at
     was_cancelled = bool(activity.cancelled_at)
     require_organiser(by, project)
-    rules.validate_plan(plan, now)
+    plans = {activity: plan}
+    for later in queries.list_later_weeks(activity, now) if as_series else ():
+        plans[later] = rules.repeat_change(before=_read_plan(activity), after=plan, other=_read_plan(later))
+    for new in plans.values():
+        rules.validate_plan(new, now)
     reason = clean_contribution(reason, rules.MAX_REASON) if reason else ""
-    changed = {name for name, value in asdict(plan).items() if getattr(activity, name) != value}
-    changed |= {"reason"} if reason else set()
-    if not changed and not was_cancelled:
+    earlier = {
+        row: _read_plan(row) for row in plans if reason or was_cancelled or _read_plan(row) != plans[row]
+    }
+    if not earlier:
         return
-    _check_times(project, [plan], activity)
-    if "starts_at" in changed:
+    _check_times(project, list(plans.values()), plans)
+    logged = []
+    for row, old in earlier.items():
+        _apply_plan(row, plans[row], now)
+        audit_trail.write_audit_entry(by, "project.change_activity", project.ref, now, number=row.number)
+        if reason or was_cancelled or rules.list_changes(old, plans[row]) - _NOT_LOGGED:
+            row.reason = reason
+            logged.append(row)
+        mask_actions.reapply(Record.of(row))  # editing must not undo a hiding
+    if logged:
+        notifications.announce_activities(
+            logged, notifications.LOG_CHANGED, now, logged[0].reason, edited=True
+        )
+    if was_cancelled or any(row.starts_at != old.starts_at for row, old in earlier.items()):
+        _update_planned_days(project, now)
+    for row, old in earlier.items():
+        _notify_of_change(row, old, plans[row], now, was_cancelled=was_cancelled)
+
+
+def _read_plan(activity: Activity) -> Plan:
+    return Plan(**{field.name: getattr(activity, field.name) for field in fields(Plan)})
+
+
+def _apply_plan(activity: Activity, plan: Plan, now: datetime) -> None:
+    if plan.starts_at != activity.starts_at:
         _check_move(activity, plan.starts_at, now)
-        activity.moved_from = old_start
+        activity.moved_from = activity.starts_at
     if plan.capacity and plan.capacity < (taken := queries.count_participants(activity)):
         slips.warn(build_message(OVERBOOKED, taken=taken, capacity=plan.capacity))
     for name, value in asdict(plan).items():
@@ -100,40 +135,47 @@ def change_activity(by: Actor, activity: Activity, plan: Plan, now: datetime, re
     activity.cause = ""
     activity.ask_at = activity.ask_at and plan.ends_at
     activity.revision += 1
-    audit_trail.write_audit_entry(by, "project.change_activity", project.ref, now, number=activity.number)
-    if is_logged := was_cancelled or bool(changed - _NOT_LOGGED):
-        activity.reason = reason
-    mask_actions.reapply(Record.of(activity))  # editing must not undo a hiding
-    if is_logged:
-        notifications.announce_activities(
-            [activity], notifications.LOG_CHANGED, now, activity.reason, edited=True
-        )
-    if was_cancelled or "starts_at" in changed:
-        _update_planned_days(project, now)
+
+
+def _notify_of_change(
+    activity: Activity, old: Plan, new: Plan, now: datetime, *, was_cancelled: bool
+) -> None:
+    changed = rules.list_changes(old, new)
     if was_cancelled:
-        notifications.notify_participants(activity, notifications.RESTORED, now, venue=plan.venue)
-    elif "starts_at" in changed and now < max(old_start, plan.ends_at):
-        notifications.notify_participants(activity, notifications.MOVED, now, was=old_start, venue=plan.venue)
+        notifications.notify_participants(activity, notifications.RESTORED, now, venue=new.venue)
+    elif "starts_at" in changed and now < max(old.starts_at, new.ends_at):
+        notifications.notify_participants(
+            activity, notifications.MOVED, now, was=old.starts_at, venue=new.venue
+        )
     elif changed & {"venue", "ends_at"}:
         notifications.notify_participants(
-            activity, notifications.CHANGED, now, venue=plan.venue, end=plan.ends_at
+            activity, notifications.CHANGED, now, venue=new.venue, end=new.ends_at
         )
 
 
-def cancel_activity(by: Actor, activity: Activity, reason: str, now: datetime) -> None:
-    """Cancel an activity that was not held. Its list is kept, in case it is put back."""
+def cancel_activity(
+    by: Actor, activity: Activity, reason: str, now: datetime, *, as_series: bool = False
+) -> None:
+    """Cancel an activity that was not held, and with `as_series` its later weeks.
+
+    Their lists are kept, in case they are put back.
+    """
     project = activity.project
     require_organiser(by, project)
     require(activity.cancelled_at is None, rules.CANCELLED)
-    require(not _is_recorded(activity) and not activity.attendance, rules.HELD)
-    activity.reason = clean_contribution(reason, rules.MAX_REASON)
-    activity.cancelled_at = now
-    mask_actions.reapply(Record.of(activity))
-    activity.revision += 1
+    reason = clean_contribution(reason, rules.MAX_REASON)
+    rows = [activity, *(queries.list_later_weeks(activity, now) if as_series else ())]
+    for row in rows:
+        require(not _is_recorded(row) and not row.attendance, rules.HELD)
+        row.reason = reason
+        row.cancelled_at = now
+        mask_actions.reapply(Record.of(row))
+        row.revision += 1
+        audit_trail.write_audit_entry(by, "project.cancel_activity", project.ref, now, number=row.number)
     _update_planned_days(project, now)
-    audit_trail.write_audit_entry(by, "project.cancel_activity", project.ref, now, number=activity.number)
-    notifications.announce_activities([activity], notifications.LOG_CANCELLED, now, activity.reason)
-    notifications.notify_participants(activity, notifications.CANCELLED, now)
+    notifications.announce_activities(rows, notifications.LOG_CANCELLED, now, activity.reason)
+    for row in rows:
+        notifications.notify_participants(row, notifications.CANCELLED, now)
 
 
 def _is_recorded(activity: Activity) -> bool:
@@ -154,9 +196,9 @@ def _check_move(activity: Activity, starts_at: datetime, now: datetime) -> None:
             participant.satisfied = None
 
 
-def _check_times(project: Project, plans: list[Plan], changing: Activity | None = None) -> None:
+def _check_times(project: Project, plans: list[Plan], changing: Collection[Activity] = ()) -> None:
     """Refuse a duplicate, and warn of a time that looks mistyped."""
-    booked = {(row.starts_at, row.venue) for row in queries.list_scheduled(project) if row is not changing}
+    booked = {(row.starts_at, row.venue) for row in queries.list_scheduled(project) if row not in changing}
     require(booked.isdisjoint((plan.starts_at, plan.venue) for plan in plans), rules.DUPLICATE)
     if plans[0].starts_at.astimezone(ZONE).hour not in rules.USUAL_HOURS:
         slips.warn(build_message(AT_NIGHT, at=plans[0].starts_at))

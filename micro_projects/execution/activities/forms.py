@@ -67,12 +67,14 @@ class ChangeForm(PlanForm):
     """A correction or postponement."""
 
     reason = StringField(_l("调整的原因"), [at_most(MAX_REASON), reject_personal_numbers])
+    as_series = BooleanField(description=_l("只套用这次改动的内容；改了时间的，各场同样提前或推后。"))
 
 
 class CancelForm(Form):
     """The public reason for a cancellation."""
 
     reason = StringField(_l("取消的原因"), [required(), at_most(MAX_REASON), reject_personal_numbers])
+    as_series = BooleanField()
 
 
 class AttendanceForm(Form):

@@ -29,6 +29,8 @@ class Activity(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     number: Mapped[int]
+    series: Mapped[int | None]
+    """The number of the first of the weekly activities that were scheduled with it; None for a single one."""
     title: Mapped[str] = mapped_column()
     """Empty if it goes by the project's title."""
     starts_at: Mapped[datetime]

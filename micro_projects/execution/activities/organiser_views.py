@@ -71,11 +71,14 @@ def change_activity(code: str, number: int) -> ResponseReturnValue:
     form = forms.ChangeForm(day=activity.day, **forms.build_plan_data(activity))
     if activity.project.author_id is None:
         del form.author_hosts
+    as_series = _offer_series(form, activity)
     record_version(activity.revision)
 
     def save_change(at: datetime) -> None:
         require_unchanged(activity.revision)
-        actions.change_activity(get_actor(), activity, form.read_plan(), at, form.reason.data or "")
+        actions.change_activity(
+            get_actor(), activity, form.read_plan(), at, form.reason.data or "", as_series=as_series
+        )
 
     return handle_project_form(
         activity.project,
@@ -98,11 +101,12 @@ def cancel_activity(code: str, number: int) -> ResponseReturnValue:
     form = forms.CancelForm()
     actions.require_organiser(get_actor(), activity.project)
     require(activity.cancelled_at is None, rules.CANCELLED)
+    as_series = _offer_series(form, activity)
     return handle_project_form(
         activity.project,
         "project.schedule_activity",
         form,
-        lambda at: actions.cancel_activity(get_actor(), activity, form.reason.data, at),
+        lambda at: actions.cancel_activity(get_actor(), activity, form.reason.data, at, as_series=as_series),
         title=_("取消这场活动"),
         lede=_("原定%(at)s。原因会公开，报了名的居民会收到通知。", at=moment(activity.starts_at)),
         label=_("取消这场活动"),
@@ -168,6 +172,16 @@ def remove_participant(code: str, number: int) -> ResponseReturnValue:
             get_actor(), activity, request.form.get("participant", ""), at
         )
     return redirect(url_for("projects.take_attendance", code=code, number=number), 303)
+
+
+def _offer_series(form: forms.ChangeForm | forms.CancelForm, activity: Activity) -> bool:
+    """Offer to include the later weeks, if there are any, and return whether that was chosen."""
+    later = queries.list_later_weeks(activity, now())
+    if not later:
+        del form.as_series
+        return False
+    form.as_series.label.text = _("同一系列此后的%(count)d场一并办理", count=len(later))
+    return bool(form.as_series.data)
 
 
 def _get_activity(code: str, number: int) -> Activity:

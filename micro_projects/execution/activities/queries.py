@@ -205,3 +205,23 @@ def build_export_columns() -> list[Label[Any]]:
         .label(label)
         for label, column in (("project", Project.title), ("starts_at", Activity.starts_at))
     ]
+
+
+def list_series(activity: Activity) -> list[Activity]:
+    """Return the weekly activities that were scheduled together with one, including it."""
+    if activity.series is None:
+        return [activity]
+    query = select(Activity).filter_by(project_id=activity.project_id, series=activity.series)
+    return list(db.session.scalars(query.order_by(Activity.number)))
+
+
+def list_later_weeks(activity: Activity, now: datetime) -> list[Activity]:
+    """Return the rest of a series that is still to come; for a cancelled activity, what was cancelled with it."""
+    return [
+        other
+        for other in list_series(activity)
+        if other.number > activity.number
+        and other.cancelled_at == activity.cancelled_at
+        and now < other.starts_at
+        and not other.attendance
+    ]

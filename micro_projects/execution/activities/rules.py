@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass, replace
 from datetime import datetime, timedelta
 
 from micro_projects.kernel import pii
@@ -89,6 +89,21 @@ class Plan:
     takes_sign_ups: bool = True
     capacity: int | None = None
     author_hosts: bool = False
+
+
+def list_changes(before: Plan, after: Plan) -> set[str]:
+    """Return the names of the fields that differ."""
+    return {name for name, value in asdict(after).items() if getattr(before, name) != value}
+
+
+def repeat_change(*, before: Plan, after: Plan, other: Plan) -> Plan:
+    """Return another week's plan with the same change. Its times move as far, and it keeps what was not edited."""
+    values = {name: getattr(after, name) for name in list_changes(before, after)}
+    if values.keys() & {"takes_sign_ups", "capacity"}:  # one is invalid without the other
+        values |= {"takes_sign_ups": after.takes_sign_ups, "capacity": after.capacity}
+    values["starts_at"] = other.starts_at + (after.starts_at - before.starts_at)
+    values["ends_at"] = other.ends_at + (after.ends_at - before.ends_at)
+    return replace(other, **values)
 
 
 def validate_plan(plan: Plan, now: datetime) -> None:

@@ -355,3 +355,39 @@ def test_editing_a_hidden_activity_does_not_show_it_again(works):
         assert (activity.venue, activity.reason) == (HIDDEN, HIDDEN)
         mask_actions.lift("review")
         assert (activity.venue, activity.contact) == ("二楼活动室", "陈老师 13800138000")
+
+
+def test_later_weeks_are_edited_cancelled_and_put_back_together(works, forms):
+    start = schedule(works, ANNA, weeks=4).day
+    schedule(works, venue="另一处场地")
+
+    def read(name):
+        db.session.rollback()
+        return [getattr(queries.get_activity(works.project, number), name) for number in range(1, 6)]
+
+    forms.submit("worker1", "/activities/4/edit", title="结业课")
+    told = count_notifications(ANNA, "改到")
+    forms.submit("worker1", "/activities/2/edit", day=format_day(works, 15), as_series="y")
+    assert [(day - start).days for day in read("day")] == [0, 14, 21, 28, 0]
+    assert read("title") == ["", "", "", "结业课", ""]
+    assert count_notifications(SUPERVISOR, "调整活动3场") >= 1
+    assert count_notifications(ANNA, "改到") == told + 3
+    forms.submit("worker1", "/activities/3/cancel", reason="老师请假", as_series="y")
+    assert read("reason") == ["", "", "老师请假", "老师请假", ""]
+    assert [event["STATUS"] for event in read_calendar(forms)].count("CANCELLED") == 2
+    forms.submit("worker1", "/activities/3/edit", venue="二楼", as_series="y")
+    assert not any(read("cancelled_at"))
+    assert read("venue") == ["一楼活动室", "一楼活动室", "二楼", "二楼", "另一处场地"]
+    assert findings() == []
+
+
+def test_one_hiding_covers_a_series_and_one_review_restores_it(works, forms):
+    first = schedule(works, weeks=3, title="保健品免费讲座")
+    schedule(works, venue="另一处场地", title="手机拍照课")
+    url = f"/words/activity.{first.id}/hide"
+    review = forms.sign_in("moderator").submit(url, ground="advertising", reason="是广告。")
+    titles = [event["SUMMARY"] for event in read_calendar(forms)]
+    assert sorted(titles) == ["手机拍照课", HIDDEN, HIDDEN, HIDDEN]
+    assert "保健品" not in forms.open("", "/activities/3").text
+    forms.sign_in("affairs").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
+    assert "保健品" in forms.open("", "/activities/3").text
