@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from flask_babel import gettext as _
 
+from micro_projects.community.next_steps.assignment import get_place_code
 from micro_projects.community.next_steps.scope import Scope, get_roles
-from micro_projects.community.people.leave import rules as leave_rules
+from micro_projects.community.people.recovery.queries import Recovery, list_recoveries
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.rules import LAPSES
-from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
+from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
 CHECK = N_("%(number)s 位居民等您核对身份（开通账号、重设密码、改姓名或住址）")
@@ -16,12 +19,17 @@ STAGE = N_("等待核对身份")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return one step for each community's queue of requests."""
-    roles = get_roles("people.decide_request")
-    if scope.viewer and not scope.viewer.roles & roles.union(leave_rules.APPOINTERS):
+    """Return one step for each community's queue of requests, and for each request of an administrator."""
+    if scope.viewer and scope.viewer.roles.isdisjoint(get_roles("people.vouch")):
         return []
+    roles = get_roles("people.decide_request")
     place_ids = {path.split("/")[-2]: place_id for place_id, path in scope.paths.items()}
-    return [
+    backlogs = [backlog for backlog in request_queries.list_backlogs([""]) if backlog.code in place_ids]
+    if not backlogs:
+        return []
+    recoveries = [row for row in list_recoveries(scope.now) if row.request.place_id in scope.paths]
+    recovery_counts = Counter(row.request.place_id for row in recoveries)
+    return [_build_recovery_step(scope, row) for row in recoveries] + [
         NextStep(
             "account_request.decide",
             OpenRecord(
@@ -34,11 +42,40 @@ def list_steps(scope: Scope) -> list[NextStep]:
                 confidential=True,
             ),
             CHECK,
-            facts={"number": backlog.number, "place": backlog.name},
+            facts={"number": number, "place": backlog.name},
             roles=roles,
             people=scope.find_people(roles, place_ids[backlog.code]),
             due=backlog.since + LAPSES,
         )
-        for backlog in request_queries.list_backlogs([""])
-        if backlog.code in place_ids
+        for backlog in backlogs
+        if (number := backlog.number - recovery_counts[place_ids[backlog.code]])
     ]
+
+
+def _build_recovery_step(scope: Scope, recovery: Recovery) -> NextStep:
+    request = recovery.request
+    page = Link("people.review_recoveries")
+    people = scope.filter_available(recovery.vouchers)
+    roles = get_roles("people.vouch") & {role for key in people for role in scope.actors[key].roles}
+    return NextStep(
+        "account_request.vouch",
+        OpenRecord(
+            kind="account_request",
+            code=f"{get_place_code(scope, request.place_id)}-MM{request.id}",
+            title=_("管理员重设密码"),
+            stage=STAGE,
+            place_id=request.place_id,
+            page=page,
+            confidential=True,
+        ),
+        N_("核实管理员的重设密码申请"),
+        roles=roles or frozenset({"affairs"}),
+        people=people,
+        due=request.asked_at + LAPSES,
+        remedy=Remedy(
+            N_("请运维人员在服务器上运行 micro-projects people reset"),
+            page,
+            roles=frozenset({"admin"}),
+            people=frozenset(scope.find_holders("admin", request.place_id)),
+        ),
+    )

@@ -73,6 +73,8 @@ class NextStep:
     """Whether `due` is the start of a meeting; the step is then late only after that day."""
     remedy: Remedy | None = None
     """Its own way out if nobody can take it; by default, naming a substitute for `roles`."""
+    wait_reason: str = ""
+    """Why it waits for `not_before`, as a message id, where `what` does not say."""
 
     def is_ready(self, now: datetime) -> bool:
         """Return whether the step waits only for a person."""

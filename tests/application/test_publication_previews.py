@@ -54,6 +54,7 @@ UNSHOWN = {
     "onboarding.views.found": LISTED,
     "onboarding.wizard.views.submit_wizard": LISTED,
     "execution.imported.upload_views.import_ledger": LISTED,
+    "onboarding.handover.views.confirm_handover": LISTED,
     "onboarding.views.add": LISTED,
     "assisted_service.signature_sheet_views.sheet_post": LATER,
     "assisted_service.views.second": LATER,

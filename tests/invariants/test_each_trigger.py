@@ -44,6 +44,8 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
     "finding_terms_fixed": ({"finding": ""}, "UPDATE finding SET addressees = 'finance'"),
     "finding_fixed": ({"finding": ""}, "UPDATE finding SET text = 'other'"),
     "appointment_fixed": ({"appointment": ""}, "UPDATE appointment SET role = 'other'"),
+    "handover_fixed": ({"handover": ""}, "UPDATE handover SET scan_id = scan_id + 1"),
+    "handover_duty_fixed": ({"handover_duty": ""}, "UPDATE handover_duty SET person_id = person_id + 1"),
     "record_dispute_fixed": ({"record_dispute": ""}, "UPDATE record_dispute SET reason = 'other'"),
     "imported_project_e9": (
         {"imported_project": "subject_id IS NOT NULL"},

@@ -7,11 +7,12 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
+from micro_projects.community.next_steps.assignment import assign_step
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.appointments import queries as appointment_queries
 from micro_projects.community.people.appointments.queries import PendingAppointment
 from micro_projects.community.people.appointments.rules import CONFIRMERS
-from micro_projects.community.people.rules import ROLES
+from micro_projects.community.people.rules import NEW_PASSWORD_WAIT, ROLES, THEIRS_AFTER
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
@@ -20,39 +21,55 @@ _ADMIN = frozenset({"admin"})
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the confirmation of each pending appointment."""
-    if scope.code or (scope.viewer and scope.viewer.roles.isdisjoint(CONFIRMERS)):
+    """Return the confirmation of each pending appointment, or its withdrawal if it is outdated."""
+    if (scope.code and "-RZ" not in scope.code) or (
+        scope.viewer and scope.viewer.roles.isdisjoint(CONFIRMERS)
+    ):
         return []
     rows = [row for row in appointment_queries.list_pending() if row.place.id in scope.paths]
-    unproven = appointment_queries.load_unproven(list(scope.actors), scope.now) if rows else {}
-    return [_build_step(scope, row, unproven) for row in rows]
-
-
-def _build_step(scope: Scope, row: PendingAppointment, unproven: Mapping[int, datetime]) -> NextStep:
-    """Ask the staff who can confirm it, or else the council's members."""
-    place = row.place
-    appointment = row.appointment
-    able = [
-        scope.actors[key]
-        for key in scope.find_people(CONFIRMERS, place.id)
-        if row.may_be_confirmed_by(scope.actors[key], unproven)
+    if not rows:
+        return []
+    requesters = {row.appointment.requested_by for row in rows}
+    unproven = appointment_queries.load_unproven({*scope.actors, *requesters}, scope.now)
+    outdated = appointment_queries.find_outdated(scope.now)
+    return [
+        assign_step(scope, _build_record(row), _ADMIN, "role.withdraw", N_("撤回已失效的任职"))
+        if row.appointment.id in outdated
+        else _build_confirmation(scope, row, unproven)
+        for row in rows
     ]
-    asked = [person for person in able if person.roles != {"council_member"}] or able
-    record = OpenRecord(
+
+
+def _build_record(row: PendingAppointment) -> OpenRecord:
+    return OpenRecord(
         kind="appointment",
-        code=f"{place.code}-RZ{appointment.id}",
-        title=_(ROLES[appointment.role]),
+        code=f"{row.place.code}-RZ{row.appointment.id}",
+        title=_(ROLES[row.appointment.role]),
         stage=N_("任职等待确认"),
-        place_id=place.id,
+        place_id=row.place.id,
         page=_PAGE,
     )
+
+
+def _build_confirmation(scope: Scope, row: PendingAppointment, unproven: Mapping[int, datetime]) -> NextStep:
+    """Ask the staff who can confirm it, or else the members. A new password is waited out; probation is not."""
+    colleagues = [scope.actors[key] for key in scope.find_people(CONFIRMERS, row.place.id)]
+    for at in sorted(
+        {scope.now, *(until for until in unproven.values() if until <= scope.now + THEIRS_AFTER)}
+    ):
+        still_unproven = {key for key, until in unproven.items() if until > at}
+        if able := [person for person in colleagues if row.may_be_confirmed_by(person, still_unproven)]:
+            break
+    asked = [person for person in able if person.roles != {"council_member"}] or able
+    has_lower_level = row.place.level not in ("community", "grid")
+    remedy = N_("请下级的任职人员确认，或者撤回") if has_lower_level else N_("请请假的同事确认，或者撤回")
     return NextStep(
         "role.confirm",
-        record,
+        _build_record(row),
         N_("确认任职"),
         roles=CONFIRMERS & {role for person in asked for role in person.roles} or frozenset({"affairs"}),
         people=frozenset(person.id for person in asked),
-        remedy=Remedy(
-            N_("请下级的任职人员确认，或者撤回"), _PAGE, _ADMIN, scope.find_people(_ADMIN, place.id)
-        ),
+        not_before=at if able and at > scope.now else None,
+        wait_reason=NEW_PASSWORD_WAIT,
+        remedy=Remedy(remedy, _PAGE, _ADMIN, scope.find_people(_ADMIN, row.place.id)),
     )

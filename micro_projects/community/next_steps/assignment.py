@@ -2,16 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
+from typing import TypedDict, Unpack
 
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.leave.duty_roster import DutyRoster, load_roster
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import Calendar
-from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
+from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
+
+
+class _OfferDetails(TypedDict, total=False):
+    """The fields of `NextStep` that a caller may add."""
+
+    facts: Mapping[str, object]
+    due: datetime | None
+    missed: datetime | None
+    not_before: datetime | None
+    wait_reason: str
+    blocked: tuple[str, ...]
+    begins: bool
+    remedy: Remedy | None
+
+
+class _StepDetails(_OfferDetails, total=False):
+    optional: bool
 
 
 def assign_step(
@@ -24,7 +41,7 @@ def assign_step(
     *,
     excluding: Collection[int | None] = (),
     since: datetime | None = None,
-    **details: Any,
+    **details: Unpack[_StepDetails],
 ) -> NextStep:
     """Return a step for the available holders of `roles`. `details` are further fields of `NextStep`.
 
@@ -51,7 +68,7 @@ def offer_to_viewer(
     name: str,
     what: str,
     page: Link | None = None,
-    **details: Any,
+    **details: Unpack[_OfferDetails],
 ) -> NextStep:
     """Return an optional step that only the viewer's own task list shows, such as casting a ballot."""
     people = frozenset({scope.viewer.id} if scope.viewer else ())

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
@@ -85,7 +84,7 @@ def format_roles(roles: frozenset[str]) -> str:
     return str(_("、")).join(labels)
 
 
-def fill_message(msgid: str, facts: Mapping[str, Any]) -> str:
+def fill_message(msgid: str, facts: Mapping[str, object]) -> str:
     """Translate a message and fill in its placeholders."""
     text: str = _(msgid)
     return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text

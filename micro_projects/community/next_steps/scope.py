@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, TypeVar, cast
+from typing import TypeVar, cast
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.leave import queries as leave_queries
@@ -45,7 +45,7 @@ class Scope:
         return leave_queries.load_staff(paths, self.now)
 
     @cached_property
-    def _loaded(self) -> dict[object, Any]:
+    def _loaded(self) -> dict[Callable[[Scope], object], object]:
         return {}
 
     def load_once(self, load: Callable[[Scope], Loaded]) -> Loaded:

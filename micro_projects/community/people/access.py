@@ -31,6 +31,7 @@ ACTS = {
     "people.open_resident_account": role("worker", "admin"),
     "people.give_role": role("admin"),
     "people.confirm_role": role(*CONFIRMERS),
+    "people.vouch": role(*CONFIRMERS),
     "people.end_role": role("admin"),
     "people.record_leave": role(*leave_rules.OFFICES),
     "people.end_leave": role(*leave_rules.OFFICES),

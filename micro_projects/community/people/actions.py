@@ -295,7 +295,7 @@ def add_role_holding(
         acting=acting,
         confirmed_by=confirmed_by,
     )
-    if by.person_id and role not in rules.MONEY_ROLES:
+    if by.person_id and role not in rules.MONEY_ROLES and confirmed_by is None:
         holding.granted_alone_at = now
     db.session.add(holding)
     revocation.after_new_role(person_id, now)
@@ -321,9 +321,14 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
         before = min(holding.until_on or date.max, ends_on + rules.SUCCEEDED)
         uncovered_day = office_queries.first_day_alone(holding, ends_on, before)
         require(uncovered_day is None, rules.LAST_ADMINISTRATOR, day=uncovered_day)
+    end_role_holding(by, holding, on, now)
+
+
+def end_role_holding(by: Actor, holding: RoleHolding, on: date, now: datetime) -> None:
+    """End a term without checks; for `end_role` and re-elections."""
     holding.until_on = on
     audit_trail.write_audit_entry(
-        by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id
+        by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=holding.place_id
     )
     hookspecs.role_ended.emit(holding, now)
 

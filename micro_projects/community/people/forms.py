@@ -17,7 +17,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.community.people.rules import ROLES
-from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, required
+from micro_projects.web.forms import FileOrRows, Form, ValidationError, at_most, pasted_rows, required
 
 
 class SignIn(Form):
@@ -139,7 +139,8 @@ class GiveRole(Form):
 
     OPEN_ENDED = ("until_on",)
 
-    login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
+    person = SelectField(_l("人选"), [Optional()], choices=[], validate_choice=False)
+    login = StringField(_l("不在列表里的：姓名、账号或证件号码"), [at_most(80)])
     name = StringField(_l("姓名"), [at_most(40)])
     phone = StringField(_l("电话"), [at_most(40)], render_kw={"inputmode": "tel"})
     role = SelectField(
@@ -150,6 +151,11 @@ class GiveRole(Form):
     from_on = DateField(_l("任期开始"), [required()])
     until_on = DateField(_l("任期结束（当天不再任职）"), [Optional()])
     submit = SubmitField(_l("授予角色"))
+
+    def validate_login(self, field: StringField) -> None:
+        """Require a person who is either chosen or typed."""
+        if bool(field.data) == bool(self.person.data):
+            raise ValidationError(_l("请从列表里选一位，或者填写这一栏，二者只用其一。"))
 
 
 class EndRole(Form):

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people.appointments.warnings import warn_of_last_confirmer
 from micro_projects.community.people.leave.tasks import list_tasks
 from micro_projects.web import hookspecs as web_hookspecs
 
-BINDINGS = (web_hookspecs.list_desk_items.bind("leave", list_tasks),)
+BINDINGS = (
+    people_hookspecs.role_ended.bind(warn_of_last_confirmer),
+    web_hookspecs.list_desk_items.bind("leave", list_tasks),
+)

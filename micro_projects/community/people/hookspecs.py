@@ -117,3 +117,13 @@ def list_frozen_roll_entries(person_id: int, /) -> dict[str, tuple[int, int, boo
 @Event
 def personal_data_erased(person_id: int, /) -> None:
     """A person's account was closed, or their data key destroyed."""
+
+
+@Event
+def account_activated(person_id: int, now: datetime, /) -> None:
+    """A person set their password with an activation code."""
+
+
+@Hook
+def select_unactivated_successors(now: datetime, /) -> Select[int]:
+    """Select the ids of the newly elected people whose slips only the handover may issue."""

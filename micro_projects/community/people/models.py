@@ -114,7 +114,7 @@ class RoleHolding(Base):
     acting: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether it is held as a substitute (代理)."""
     confirmed_by: Mapped[int | None]
-    """The second office holder behind a money role."""
+    """The second office holder behind a money role or an election."""
     granted_alone_at: Mapped[datetime | None]
     """When one person granted a role that needs no second."""
 

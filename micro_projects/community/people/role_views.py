@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -10,7 +11,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people import actions, queries, rules, term_queries
+from micro_projects.community.people import actions, directory, queries, rules, term_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.appointments import actions as appointment_actions
 from micro_projects.community.people.appointments.queries import list_pending
@@ -35,6 +36,7 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day
+from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
 LEAST_DIGITS = 5
@@ -70,6 +72,13 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
         SelectChoice("", _("请选择")),
         *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
     ]
+    page_forms["giving"].person.choices = [
+        SelectChoice("", _("请选择")),
+        *(SelectChoice(person.token, person.label) for person in directory.list_choices(place)),
+    ]
+    if not place.needs_id_number:
+        page_forms["giving"].login.label.text = _("不在列表里的：姓名或账号")
+        page_forms["closing"].login.label.text = _("账号")
     page_forms["ending"].holding.choices = _build_term_choices(
         [term for term in terms if term.role not in rules.BY_SEATS]
     )
@@ -123,12 +132,16 @@ def give_role(place: str) -> ResponseReturnValue:
 
 
 def _find_or_create_holder(form: GiveRole, place: Place, at: datetime) -> int:
-    """Return the id of the person with the form's login or ID number, creating them if they are new and a name is
+    """Return the id of the person whom the form chooses or names, creating them if they are new and a name is
     given.
     """
+    if form.person.data:
+        return _require_matching_name(queries.by_token(form.person.data).id, form.name.data or "")
     account = queries.account(form.login.data)
     if account is not None:
         return _require_matching_name(account.person_id, form.name.data or "")
+    if known := directory.find_typed(place, form.login.data):
+        return _require_matching_name(known.id, form.name.data or "")
     if form.name.data and not place.needs_id_number and not RESIDENT_ID.fullmatch(form.login.data):
         newcomer = Newcomer(form.name.data, phone=cell_types.compact(form.phone.data or ""))
         return invitation_actions.reserve_account(get_actor(), place, newcomer, form.login.data, at)
@@ -166,8 +179,16 @@ def end_role(place: str) -> ResponseReturnValue:
         lambda refused: _render_roles_page(
             area, ending=form, extra={"ending": format_refusal_lines(refused)}
         ),
-        lambda _: _redirect_to_roles(area),
+        lambda _: _redirect_after_ending(area),
+        within=partial(publish, optional=True),
     )
+
+
+def _redirect_after_ending(place: Place) -> ResponseReturnValue:
+    """Redirect to the roles page or, if the administrator has just ended their own term, to their account."""
+    if may(queries.actor(get_actor().id, now()), "people.give_role", place.id, place.path):
+        return _redirect_to_roles(place)
+    return redirect(url_for("people.account"), 303)
 
 
 @bp.post("/people/<place>/close")

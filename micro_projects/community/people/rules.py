@@ -134,6 +134,7 @@ JUST_RESET = Refusal(
     N_("这几天留给本人发现账号被别人用了。请由另一位确认，或者到时再来。"),
     403,
 )
+NEW_PASSWORD_WAIT = N_("办理人新开通账号或刚重设密码，为防冒用须等待七天。")
 LOGIN_TAKEN = Refusal("login_taken", N_("这个账号已有人使用。"), N_("请换一个账号。"), 422)
 
 THEIRS_AFTER = timedelta(days=7)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
@@ -65,3 +66,12 @@ def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
         .order_by(RoleHolding.role, RoleHolding.id)
     )
     return [RoleTerm(*row) for row in db.session.execute(query)]
+
+
+def list_unexpired(place_id: int, role: str, on: date) -> Sequence[RoleHolding]:
+    """Return the terms of a role in this area only that are in force on `on` or start later."""
+    lasts = (RoleHolding.until_on > on) & (RoleHolding.until_on > RoleHolding.from_on)
+    query = select(RoleHolding).filter_by(place_id=place_id, role=role)
+    return db.session.scalars(
+        query.where(RoleHolding.until_on.is_(None) | lasts).order_by(RoleHolding.id)
+    ).all()

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from datetime import datetime, timedelta
+from dataclasses import replace
+from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
@@ -28,7 +29,7 @@ from micro_projects.onboarding import actions as onboarding_actions
 from micro_projects.onboarding import area_names, queries
 from micro_projects.onboarding.plan_builder import EVERYBODY
 from micro_projects.onboarding.rules import ALREADY, NO_ADMINISTRATOR
-from micro_projects.onboarding.wizard.rules import TERM_YEARS, Member, Setup
+from micro_projects.onboarding.wizard.rules import Member, Setup, suggest_term_end
 from micro_projects.web import sole_community
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -62,7 +63,7 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
     administrator = persons[bare(setup.holders["admin"])]
     by = require_found(people_queries.actor(administrator.id, now), NO_ADMINISTRATOR)
     audit_trail.write_audit_entry(by, "founding.found", None, now, place=place.id)
-    until = today + timedelta(days=round(365.25 * TERM_YEARS))
+    until = setup.term_until or suggest_term_end(today)
     for number, member in enumerate(setup.members, 1):
         seat = seat_actions.make_seat(
             by, place, number, kind="group", name=EVERYBODY, grid=None, from_on=today, now=now
@@ -78,6 +79,8 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     """Store the first year's plan, ready for the council to adopt."""
     today = now.astimezone(ZONE).date()
     ruleset = build_ruleset(setup.preset, setup.budget)
+    if setup.has_objection_box is not None:
+        ruleset = replace(ruleset, no_objection_box=not setup.has_objection_box)
     earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
     year = (today + schedule.LEAD).year
     if ruleset.procedure == "simplified":

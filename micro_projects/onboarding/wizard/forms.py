@@ -8,7 +8,9 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from wtforms import (
     BooleanField,
+    DateField,
     Field,
+    HiddenField,
     PasswordField,
     RadioField,
     SelectMultipleField,
@@ -17,7 +19,7 @@ from wtforms import (
     TextAreaField,
 )
 from wtforms.fields import SelectChoice
-from wtforms.validators import Regexp
+from wtforms.validators import Optional, Regexp
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.people.matching import bare
@@ -28,6 +30,8 @@ from micro_projects.onboarding.wizard import rules
 from micro_projects.onboarding.wizard.rules import DUTIES, Member
 from micro_projects.tables import cell_types
 from micro_projects.tables.columns import CellError, ColumnFormat
+from micro_projects.web.context import now
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, require_choice, required
 from micro_projects.web.import_feedback import CellValidator
 
@@ -108,6 +112,33 @@ def _parse_member(line: str) -> Member:
     )
 
 
+def parse_members(text: str) -> dict[int, Member]:
+    """Return the people by line number. Raises `ValidationError` for the first line that is unclear."""
+    members = {}
+    for number, line in enumerate(text.splitlines(), 1):
+        if not line.strip():
+            continue
+        try:
+            members[number] = _parse_member(line)
+        except (ValueError, CellError):
+            raise ValidationError(
+                _("第%(n)d行无法识别。请一行写一位，先写姓名，并核对手机号。", n=number)
+            ) from None
+    return members
+
+
+def check_council_size(size: int) -> None:
+    """Raise `ValidationError` for too few or too many members."""
+    if not rules.FEWEST_MEMBERS <= size <= rules.MOST_MEMBERS:
+        raise ValidationError(
+            _(
+                "请填写%(least)d到%(most)d位成员，一行一位。",
+                least=rules.FEWEST_MEMBERS,
+                most=rules.MOST_MEMBERS,
+            )
+        )
+
+
 class PeopleStep(Form):
     """Step 2: the council's members and the holder of each duty."""
 
@@ -118,6 +149,14 @@ class PeopleStep(Form):
             "一行一位，例如：陈一 13800000002 3栋201。手机和房号可以不写；写了房号的，同时列入居民名册。"
         ),
     )
+    term_until = DateField(
+        _l("本届任期结束（当天不再任职）"), [Optional()], description=_l("不填的，从今天起算三年。")
+    )
+    has_objection_box = BooleanField(
+        _l("社区设有实体意见箱"), description=_l("勾选后，每次公示期满都要开箱登记。")
+    )
+    box_asked = HiddenField()
+    """Tells an unticked box from a question that was never shown."""
     admin = _build_duty_field("admin")
     moderator = _build_duty_field("moderator")
     worker = _build_duty_field("worker")
@@ -134,15 +173,7 @@ class PeopleStep(Form):
     def read_members(self) -> list[Member]:
         """Return the members. Raises `ValidationError` for the first line that is unclear or repeats a name."""
         members: dict[str, Member] = {}
-        for number, line in enumerate(self.members.data.splitlines(), 1):
-            if not line.strip():
-                continue
-            try:
-                member = _parse_member(line)
-            except (ValueError, CellError):
-                raise ValidationError(
-                    _("第%(n)d行无法识别。请一行写一位，先写姓名，并核对手机号。", n=number)
-                ) from None
+        for number, member in parse_members(self.members.data).items():
             if members.setdefault(bare(member.name), member) is not member:
                 raise ValidationError(
                     _("第%(n)d行的姓名重复了。确是同名的两个人，请在建好以后再登记第二位。", n=number)
@@ -151,14 +182,18 @@ class PeopleStep(Form):
 
     def validate_members(self, _field: Field) -> None:
         """Require a workable number of members."""
-        if not rules.FEWEST_MEMBERS <= len(self.read_members()) <= rules.MOST_MEMBERS:
-            raise ValidationError(
-                _(
-                    "请填写%(least)d到%(most)d位成员，一行一位。",
-                    least=rules.FEWEST_MEMBERS,
-                    most=rules.MOST_MEMBERS,
-                )
-            )
+        check_council_size(len(self.read_members()))
+
+    def validate_term_until(self, field: Field) -> None:
+        """Reject a term that is already over."""
+        if field.data and field.data <= now().astimezone(ZONE).date():
+            raise ValidationError(_("请填写今天以后的日期；任期已满的，填预计换届的日期。"))
+
+    def list_similar_names(self) -> list[tuple[str, str]]:
+        """Return the pairs of names that may be one person's."""
+        return rules.find_similar_names(
+            [*(member.name for member in self.read_members()), *self.read_holders().values()]
+        )
 
 
 class AccountStep(Form):

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import date, timedelta
+from difflib import SequenceMatcher
+from itertools import combinations, product
 from typing import NamedTuple
 
 from micro_projects.community.people.role_conflicts import PAIRS
+from micro_projects.community.people.roll.blind_index_rules import initials
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.rare_characters import fold_letters
 from micro_projects.kernel.refusal import N_, Refusal
@@ -14,6 +18,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 FEWEST_MEMBERS = 3
 MOST_MEMBERS = 60
 TERM_YEARS = 3
+SIMILAR_NAMES = N_("“%(first)s”和“%(second)s”很相近，将登记为两个人。如是同一人，请返回改正。")
 NO_WORKBOOK = Refusal(
     "sole_community",
     N_("这里只有一个社区，不能用辖区表格添加。"),
@@ -71,6 +76,10 @@ class Setup:
     holders: Mapping[str, str]
     """A name for each key of `DUTIES`."""
     features: Sequence[str] = ()
+    term_until: date | None = None
+    """The first day after the present term; by default, `TERM_YEARS` from today."""
+    has_objection_box: bool | None = None
+    """None leaves it to the preset."""
 
 
 def list_separate_duties(role: str) -> list[str]:
@@ -85,3 +94,25 @@ def find_clash(role: str, holders: Mapping[str, str]) -> str | None:
     return next(
         (other for other in separate if fold_letters(holders[other]) == fold_letters(holders[role])), None
     )
+
+
+def suggest_term_end(today: date) -> date:
+    """Return the end of a usual term that starts today."""
+    return today + timedelta(days=round(365.25 * TERM_YEARS))
+
+
+def find_similar_names(typed: Iterable[str], known: Iterable[str] = ()) -> list[tuple[str, str]]:
+    """Return each typed name with any other of which it could be a misspelling, such as 李秀瑛 and 李秀英."""
+    names = list(dict.fromkeys(typed))
+    pairs = (*combinations(names, 2), *product(names, known))
+    return [
+        (first, second) for first, second in pairs if _are_similar(fold_letters(first), fold_letters(second))
+    ]
+
+
+def _are_similar(first: str, second: str) -> bool:
+    """Return whether one character was added, or changed for one with the same initial sound."""
+    matching = sum(block.size for block in SequenceMatcher(None, first, second).get_matching_blocks())
+    if not matching or max(len(first), len(second)) - matching != 1:
+        return False
+    return len(first) != len(second) or first.isascii() or bool(initials(first) & initials(second))

@@ -29,6 +29,7 @@ from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form
 from micro_projects.web.transactions import begin_write
 
@@ -72,6 +73,8 @@ def submit_wizard() -> ResponseReturnValue:
         council.read_members(),
         council.read_holders(),
         community.features.data or (),
+        term_until=council.term_until.data,
+        has_objection_box=council.has_objection_box.data or (False if council.box_asked.data else None),
     )
     try:
         login = require_login(account.login.data)
@@ -91,6 +94,9 @@ def submit_wizard() -> ResponseReturnValue:
 def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) -> str:
     """Render one step of the wizard."""
     form = forms[step - 1]
+    if isinstance(form, PeopleStep) and not form.box_asked.data:
+        form.box_asked.data = "1"
+        form.has_objection_box.data = forms[0].preset.data != "standalone"
     names = [field.name for other in forms[:2] for field in other if field.name not in form]
     return render_template(
         "onboarding/wizard/step.html",
@@ -99,6 +105,7 @@ def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) ->
         community=forms[0],
         council=forms[1],
         carried=[(name, value) for name in names for value in request.form.getlist(name)],
+        usual_term_end=rules.suggest_term_end(now().astimezone(ZONE).date()),
         presets=PRESETS,
         rules=rules,
         extra=extra,

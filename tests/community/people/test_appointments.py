@@ -11,11 +11,13 @@ from builders.sole_community import PLACE, issue_codes, join, open_browser, run_
 from builders.visitors import Visits
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.community.next_steps.substitutes.queries import Purpose, find_opening
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.appointments.queries import list_pending, load_unproven
 from micro_projects.community.people.leave.actions import record_leave
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
@@ -96,3 +98,31 @@ def test_joining_by_invitation_is_disclosed_by_issuer(app):
     assert "郑" not in page
     with app.app_context():
         assert len(db.session.scalars(db.select(LogEntry).filter_by(kind="roll.grown")).all()) == 2
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize("change", ["proposer_left", "term_over", "role_held"])
+def test_appointment_is_offered_exactly_when_it_can_be_confirmed(visits, clock, change):
+    key = request_role(visits, "council01")
+    with begin_write() as at:
+        row = list_pending()[0].appointment
+        if change == "proposer_left":
+            for term in people_queries.holdings(row.requested_by, at):
+                people_actions.end_role_holding(CLOCK_ACTOR, people_queries.holding(term.id), at.date(), at)
+        elif change == "term_over":
+            row.until_on = at.date() + timedelta(days=1)
+        else:
+            people_actions.add_role_holding(
+                CLOCK_ACTOR, row.place_id, row.person_id, row.role, at.date(), None, at
+            )
+    clock.forward(timedelta(days=1))
+    (step,) = collect_steps(build_area_scope("", clock.now()), ["appointments"])
+    if change == "proposer_left":
+        assert step.name == "role.confirm"
+        assert counter.person_of("moderator") in step.people
+        assert "已经确认" in visits.presses("moderator", "/appointments", "/appointments").text
+    else:
+        assert (step.name, step.people) == ("role.withdraw", {counter.person_of("admin")})
+        assert 'name="appointment"' not in visits.sees("moderator", "/appointments")
+        visits.sends("moderator", "/appointments", 409, appointment=key)
+        assert "已经退回" in visits.presses("admin", "/appointments", "/appointments").text

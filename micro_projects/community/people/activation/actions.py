@@ -126,12 +126,15 @@ def activate(
         people_hookspecs.notify_people.emit(
             [slip.person_id], build_message(RENEWED, alert=True), url, now, at_once=True
         )
+        people_hookspecs.account_activated.emit(slip.person_id, now)
         return account
     facts = {"origin": origin} if origin else {}
     audit_trail.write_audit_entry(
         by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
     )
-    return set_credentials(slip.person_id, login, password_hash, now, keep_two_step=bool(slip.channel))
+    account = set_credentials(slip.person_id, login, password_hash, now, keep_two_step=bool(slip.channel))
+    people_hookspecs.account_activated.emit(slip.person_id, now)
+    return account
 
 
 def set_credentials(

@@ -13,6 +13,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in import two_step_views
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.web.context import now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.security import same_site
 
@@ -50,6 +51,7 @@ def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) 
         action=request.path,
         login=account.login if account and has_password else "",
         name=queries.names([person_id])[person_id],
+        in_office=bool(queries.holdings(person_id, now())),
         extra=extra,
     )
     return page, status

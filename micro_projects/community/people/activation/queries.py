@@ -10,6 +10,7 @@ from flask import current_app
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute
 
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import rules
 from micro_projects.community.people.activation.models import Activation
@@ -99,6 +100,7 @@ def officials_without_code(path: str, now: datetime, *, on_paper: Select[int] | 
         .where(Place.path.startswith(path, autoescape=True), without_account())
         .where(_is_current_or_future_term(now), Activation.id.is_(None))
         .where((RoleHolding.role != "contractor") | RoleHolding.person_id.not_in(on_paper))
+        .where(RoleHolding.person_id.not_in(people_hookspecs.select_unactivated_successors(now)))
     )
     return db.session.scalar(query) or 0
 
@@ -248,12 +250,8 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
     """Return those of the people whose account access `by` may restore, as a worker or administrator of the area at
     `path`.
     """
-    if by.is_bound_by(frozenset({"officer"})):  # who invites and awards must not be able to quote
-        providers = select(RoleHolding.person_id).where(
-            RoleHolding.role == "contractor", _is_current_or_future_term(now)
-        )
-        provider_ids = set(db.session.scalars(providers))
-        person_ids = [person_id for person_id in person_ids if person_id not in provider_ids]
+    barred_ids = _find_barred(by, path, now) if person_ids else set()
+    person_ids = [person_id for person_id in person_ids if person_id not in barred_ids]
     if by.holds(frozenset({"admin"}), queries.list_ancestor_paths(path)[0]):
         return set(person_ids)
     return {
@@ -262,6 +260,20 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
         if may_help(by, path, person_ties)
         and (person_ties.roles or person_ties.roll or administered(by, person_id))
     }
+
+
+def _find_barred(by: Actor, path: str, now: datetime) -> set[int]:
+    """Return the people whose accounts `by` must not open, whatever their authority."""
+    roles = []
+    if by.is_bound_by(frozenset({"officer"})):  # who invites and awards must not be able to quote
+        roles.append("contractor")
+    if by.holds(frozenset({"admin"}), path) and not by.holds_own(frozenset({"admin"}), path):
+        roles.append("admin")  # a substitute must not take over the account that they stand in for
+    successors = people_hookspecs.select_unactivated_successors(now)
+    holders = select(RoleHolding.person_id).where(
+        RoleHolding.role.in_(roles), _is_current_or_future_term(now)
+    )
+    return set(db.session.scalars(union(successors, holders) if roles else successors))
 
 
 def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:

@@ -12,7 +12,6 @@ from sqlalchemy import (
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import hookspecs as people_hookspecs
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.appointments import queries, rules
 from micro_projects.community.people.appointments.models import Appointment
 from micro_projects.community.people.appointments.queries import PendingAppointment
@@ -66,25 +65,29 @@ def decide_appointments(by: Actor, ids: Collection[int], now: datetime, *, confi
     )
     permit(by, "people.confirm_role", office.place_id, office.path)
     unproven = queries.load_unproven({by.id, *(pending.appointment.requested_by for pending in chosen)}, now)
+    outdated = queries.find_outdated(now)
     for pending in chosen:
         withdraws = not confirm and may(by, "people.give_role", pending.place.id, pending.place.path)
         require(withdraws or pending.may_be_confirmed_by(by, unproven), rules.NOT_SECOND)
         if confirm:
+            require(pending.appointment.id not in outdated, rules.OUTDATED)
             _grant_role(by, pending, now)
         _record_decision(by, pending, confirm, now)
 
 
 def _grant_role(by: Actor, pending: PendingAppointment, now: datetime) -> None:
-    """Grant the role in its requester's name. The term never begins before it is confirmed."""
+    """Grant the role in its requester's name, even if they have left since. The term never begins before today."""
     row = pending.appointment
-    place = pending.place
-    requester = require_found(people_queries.actor(row.requested_by, now), rules.OUTDATED)
-    from_on = max(row.from_on, now.astimezone(ZONE).date())
-    require(may(requester, "people.give_role", place.id, place.path), rules.OUTDATED)
-    require(row.until_on is None or row.until_on > from_on, rules.OUTDATED)
-    term = row.person_id, row.role, from_on, row.until_on
-    people_actions.require_grantable(requester, place, *term)
-    people_actions.add_role_holding(requester, place.id, *term, now, confirmed_by=by.id)
+    people_actions.add_role_holding(
+        Actor(row.requested_by, pending.requester),
+        row.place_id,
+        row.person_id,
+        row.role,
+        from_on=max(row.from_on, now.astimezone(ZONE).date()),
+        until_on=row.until_on,
+        now=now,
+        confirmed_by=by.id,
+    )
 
 
 def _record_decision(by: Actor, pending: PendingAppointment, confirmed: bool, now: datetime) -> None:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from sqlalchemy import (
     Executable,
+    exists,
     func,
     select,
 )
@@ -22,6 +23,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.web.formatting import ZONE
 
 
 class PendingAppointment(NamedTuple):
@@ -56,6 +58,23 @@ def _select_pending() -> Executable:
         .join(requester, requester.id == Appointment.requested_by)
         .where(Appointment.decided_at.is_(None))
         .order_by(Appointment.place_id, Appointment.id)
+    )
+
+
+def find_outdated(now: datetime) -> set[int]:
+    """Return the ids of the undecided appointments that nobody can confirm: the term is over or the role is held."""
+    today = now.astimezone(ZONE).date()
+    is_held = exists().where(
+        RoleHolding.person_id == Appointment.person_id,
+        RoleHolding.role == Appointment.role,
+        RoleHolding.place_id == Appointment.place_id,
+        ~RoleHolding.acting,
+        RoleHolding.until_on.is_(None)
+        | ((RoleHolding.until_on > today) & (RoleHolding.until_on > Appointment.from_on)),
+    )
+    is_over = (Appointment.until_on <= today) | (Appointment.until_on <= Appointment.from_on)
+    return set(
+        db.session.scalars(select(Appointment.id).where(Appointment.decided_at.is_(None), is_held | is_over))
     )
 
 

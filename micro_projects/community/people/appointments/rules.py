@@ -17,7 +17,9 @@ PROBATION = timedelta(days=90)
 NONE_CHOSEN = Refusal("no_appointment_chosen", N_("还没有勾选任职。"), N_("请勾选要处理的任职。"), 422)
 DECIDED = Refusal("appointment_decided", N_("这项任职已经处理。"), N_("请刷新页面后再试。"))
 OUTDATED = Refusal(
-    "appointment_outdated", N_("这项任职的任期已过，或者提出的人已经离任。"), N_("请退回，由管理员重新提出。")
+    "appointment_outdated",
+    N_("这项任职的任期已过，或者本人已经担任这个职务。"),
+    N_("请退回，由管理员重新提出。"),
 )
 NOT_SECOND = Refusal(
     "appointment_second_person",

@@ -37,13 +37,18 @@ def _render_page(refused: Refused | None) -> str:
     rows = [row for row in queries.list_pending() if rules.holds_office_near(by, row.place.path)]
     people = {by.id, *(row.appointment.requested_by for row in rows)}
     unproven = queries.load_unproven(people, context.now()) if rows else {}
+    outdated = queries.find_outdated(context.now()) if rows else set()
+    confirmable = [
+        row for row in rows if row.appointment.id not in outdated and row.may_be_confirmed_by(by, unproven)
+    ]
     return render_template(
         "community/people/appointments.html",
-        confirmable=[row for row in rows if row.may_be_confirmed_by(by, unproven)],
+        confirmable=confirmable,
+        outdated=outdated,
         waiting=[
             (row, may(by, "people.give_role", row.place.id, row.place.path))
             for row in rows
-            if not row.may_be_confirmed_by(by, unproven)
+            if row not in confirmable
         ],
         roles=ROLES,
         rules=rules,

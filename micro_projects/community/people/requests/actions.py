@@ -17,6 +17,8 @@ from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.identity import Newcomer, match_people
+from micro_projects.community.people.recovery.queries import find_administrator
+from micro_projects.community.people.recovery.rules import NEEDS_TWO
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules as request_rules
 from micro_projects.community.people.requests.models import PersonRequest
@@ -78,6 +80,8 @@ def file_request(
         sealed=queries.vault().seal(wrapped, "request", json.dumps(dict(typed))),
         asked_at=now,
     )
+    if kind == "register" and code:
+        request.administrator_id = find_administrator(place, request, now)
     db.session.add(request)
     db.session.flush()
     audit_trail.write_audit_entry(
@@ -100,6 +104,8 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
+    if request.administrator_id:
+        require(person_id and activation_queries.helped_by(by, place.path, [person_id], now), NEEDS_TWO)
     require(person_id or not match_people([details])[0], request_rules.BY_PHONE_ALONE)
     if ties.roll != place.path:
         resident_rules.derive_age_band_and_sex(details.national_id, now.astimezone(ZONE).date())
@@ -119,7 +125,7 @@ def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> N
         require(entry, rules.NO_ENTRY)
         assert entry is not None
         resident_actions.correct_resident(by, place, entry, _to_resident_details(form_data), now)
-    _record_outcome(by, request, "confirmed", None, now)
+    record_outcome(by, request, "confirmed", None, now)
 
 
 def _to_resident_details(form_data: Mapping[str, str]) -> Details:
@@ -158,7 +164,7 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
     require(reason.strip(), request_rules.SAY_WHY)
-    _record_outcome(by, request, "refused", reason.strip(), now)
+    record_outcome(by, request, "refused", reason.strip(), now)
     if request.person_id:
         message = build_message(
             REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
@@ -170,13 +176,13 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     """Expire an undecided request, deleting its data and notifying the requester if they have an account."""
     permit(by, "people.lapse_request", request.place_id, "")
     require(request.decided_at is None, request_rules.DECIDED)
-    _record_outcome(by, request, "lapsed", None, now)
+    record_outcome(by, request, "lapsed", None, now)
     if request.person_id:
         message = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
         people_hookspecs.notify_people.emit([request.person_id], message, "/roll", now)
 
 
-def _record_outcome(
+def record_outcome(
     by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime
 ) -> None:
     """Record and audit a request's outcome, and delete its encrypted data."""

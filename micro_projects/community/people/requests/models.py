@@ -1,10 +1,13 @@
 """Residents' requests. The submitted data is deleted once a request is decided."""
 
+from __future__ import annotations
+
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.community.people.recovery.rules import derive_check_number
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
@@ -41,6 +44,15 @@ class PersonRequest(Base):
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     outcome: Mapped[str | None]
     reason: Mapped[str | None]
+    administrator_id: Mapped[int | None]
+    """The top administrator whose account it asks for, if so; see the `recovery` package."""
+    vouched_by: Mapped[int | None]
+    """The first of the two colleagues who confirm such a request."""
+
+    @property
+    def check_number(self) -> str:
+        """What an administrator tells the colleagues who vouch for them; empty for other requests."""
+        return derive_check_number(self.mac) if self.administrator_id and self.mac else ""
 
 
 never_deleted("person_request")

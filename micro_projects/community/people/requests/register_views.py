@@ -185,6 +185,7 @@ def store_tracking_code(code: str) -> str:
     place_and_code = [
         db.session.get_one(Place, person_request.place_id).name,
         base32.grouped(code, GROUP).replace("-", " "),
+        person_request.check_number,
     ]
     return store_secret(url_for("people.registered"), place_and_code, person_request.asked_at)
 
@@ -197,6 +198,9 @@ def registered() -> ResponseReturnValue:
     if place_and_code is None:
         return redirect(url_for("people.register"), 303)
     page = render_template(
-        "community/people/requests/asked.html", place=place_and_code[0], code=place_and_code[1]
+        "community/people/requests/asked.html",
+        place=place_and_code[0],
+        code=place_and_code[1],
+        check_number="".join(place_and_code[2:]),
     )
     return page, {"Cache-Control": "no-store"}

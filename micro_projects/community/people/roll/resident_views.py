@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -19,18 +20,23 @@ from micro_projects.community.people.roll import assisted_resident, households, 
 from micro_projects.community.people.roll.blind_index_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
 from micro_projects.community.people.roll.resident_rules import REASONS
-from micro_projects.community.people.roll.views import get_managed_community
+from micro_projects.community.people.roll.views import get_managed_community, load_full_names
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
-from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.refusal import N_, require_found
+from micro_projects.web import slips
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
 __all__ = ["assisted_resident"]
+
+_REMOVAL = N_("将把%(name)s（%(household)s）移出名册，此后不能再以本社区居民的身份提案和附议。")
 
 
 @bp.post("/c/<place>/roll/find")
@@ -167,14 +173,22 @@ def remove_from_roll(place: str, code: str) -> ResponseReturnValue:
     """Process the form for removing a resident from the roll."""
     community = get_managed_community(place)
     form = RemoveFromRoll()
-    entry = queries.get_roll_listing(code, community.id).entry
+    listing = queries.get_roll_listing(code, community.id)
+    entry = listing.entry
+
+    def remove_resident(at: datetime) -> None:
+        name = load_full_names(community, [entry.person_id]).get(entry.person_id, listing.name)
+        slips.warn(build_message(_REMOVAL, name=name, household=entry.household))
+        roll_actions.remove_from_roll(get_actor(), community, entry, form.reason.data, at)
+
     return handle_form(
         form,
-        lambda at: roll_actions.remove_from_roll(get_actor(), community, entry, form.reason.data, at),
+        remove_resident,
         lambda refused: _render_entry_page(
             community, code, removing=form, removing_extra=format_refusal_lines(refused)
         ),
         url_for("people.roll", place=community.code),
+        within=partial(publish, optional=True),
     )
 
 

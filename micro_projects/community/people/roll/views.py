@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from flask import Response, render_template, request
 from flask.typing import ResponseReturnValue
 
@@ -36,6 +38,7 @@ def roll(place: str) -> str:
         "community/people/roll/roll.html",
         place=community,
         rows=rows,
+        full_names=load_full_names(community, [row[0].person_id for row in rows.rows]),
         household=household,
         size=queries.roll_size(community.id),
         imported=request.args.get("imported", type=int),
@@ -57,3 +60,10 @@ def get_managed_community(code: str) -> Place:
     community = place_queries.community(code)
     require(may(get_actor(), "people.roll", community.id, community.path), NOT_ALLOWED)
     return community
+
+
+def load_full_names(community: Place, person_ids: Sequence[int]) -> dict[int, str]:
+    """Return residents' full names for the community's own staff, and none for a higher area's administrator."""
+    by = get_actor()
+    is_local = by.holds(frozenset({"worker"}), community.path) or community.path in by.paths("admin")
+    return queries.secrets(person_ids, "name") if is_local else {}

@@ -22,6 +22,12 @@ KINDS = (
         "member.left", N_("议事会成员离任"), N_("成员提前离任时公开原因和日期。"), "council.end_member"
     ),
     DisclosureKind(
+        "member.reelected",
+        N_("议事会换届"),
+        N_("换届确认后公开选举日期、任期、职责分工、登记人、确认人和选举记录的校验值。"),
+        "council.confirm_handover",
+    ),
+    DisclosureKind(
         "member.interests",
         N_("利害关系申报"),
         N_("成员更新利害关系申报时公开现有各条；房产的位置和亲属是谁不公开。"),

@@ -11,6 +11,8 @@ from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.appointments.queries import load_unproven
+from micro_projects.community.people.appointments.rules import are_two_people
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
@@ -40,6 +42,8 @@ ANNOUNCED_LOT = N_(
 """Names the source of the draw's number before anyone can know its value."""
 CERTIFIED = N_("居民议事会第%(number)d席（%(seat)s）补选结果：%(name)s当选，由居务监督委员会确认。")
 VOID = N_("居民议事会第%(number)d席（%(seat)s）的补选无效，须重新举行：%(reason)s")
+CALLED_OFF = N_("居民议事会第%(number)d席（%(seat)s）的补选取消：%(reason)s")
+SUPERSEDED = N_("议事会已经换届。")
 TIED = N_("没有一位候选人的票数多于其他所有人。")
 
 
@@ -209,8 +213,19 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     vacancy = queries.open_vacancy(seat.id)
     today = now.astimezone(ZONE).date()
     since = max(today, vacancy.since_on) if vacancy else today
+    assert row.counted_by is not None
+    # The winner needs no probation, unless an administrator could have invented the certifier.
+    is_second = are_two_people(row.counted_by, by, load_unproven([row.counted_by, by.id], now))
     member_actions.seat_member(
-        by, place, row.winner_id, seat, row.how, from_on=since, until_on=row.until_on, now=now
+        by,
+        place,
+        row.winner_id,
+        seat,
+        row.how,
+        from_on=since,
+        until_on=row.until_on,
+        now=now,
+        confirmed_by=by.id if is_second else None,
     )
 
 
@@ -231,12 +246,25 @@ def _void_election(by: Actor, place: Place, row: ByElection, reason: str, now: d
     nominees = queries.candidates(row.id)
     refusal = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
     require(all(nominee.row.person_id != by.id for nominee in nominees), refusal)
+    _record_void(by, place, row, reason, now)
+
+
+def void_superseded(by: Actor, place: Place, now: datetime) -> None:
+    """Void a community's running by-elections because the whole council was re-elected."""
+    for _place, row, _number in queries.waiting_in([place.path]):
+        _record_void(by, place, row, SUPERSEDED, now, msgid=CALLED_OFF)
+
+
+def _record_void(
+    by: Actor, place: Place, row: ByElection, reason: str, now: datetime, msgid: str = VOID
+) -> None:
+    nominees = queries.candidates(row.id)
     row.reason = reason
     audit_trail.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     disclose_about_seat(
         "seat.by_election_void",
-        build_message(VOID, number=seat.number, seat=seat.name, reason=reason),
+        build_message(msgid, number=seat.number, seat=seat.name, reason=reason),
         place,
         seat,
         now,

@@ -56,7 +56,9 @@ class AddSeat(Form):
 class AddMember(Form):
     """Form for registering a member chosen in a regular election."""
 
-    login = StringField(_l("账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。"))
+    login = StringField(
+        _l("姓名或账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。")
+    )
     seat = SelectField(_l("席位"), [required()])
     chosen = SelectField(
         _l("怎样产生"), choices=[SelectChoice(code, _l(label)) for code, label in CHOSEN.items()]
@@ -92,9 +94,10 @@ class Announce(Form):
     held_on = DateField(_l("举行日期"), [required()])
     venue = StringField(_l("地点"), [required(), at_most(120)], description=_l("居民可以到场监督。"))
     until_on = DateField(_l("新成员的任期结束（当天不再任职）"), [required()])
+    nominees = CheckboxListField(_l("候选人"), choices=[])
     candidates = TextAreaField(
-        _l("候选人的账号"),
-        [required(), at_most(800)],
+        _l("候选人的姓名或账号"),
+        [at_most(800)],
         description=_l("一行一个。候选人的全名会公开，请先问过本人。"),
         render_kw={"rows": 4},
     )

@@ -1,7 +1,7 @@
 """Commands that start and end council members' terms, publishing each change.
 
 The ``council_member`` role holding is the source of truth for membership. Neither the council nor an administrator
-can remove a member: a term ends only by expiry, resignation, leaving the roll or death.
+can remove a member: a term ends only by expiry, re-election, resignation, leaving the roll or death.
 """
 
 from __future__ import annotations
@@ -71,6 +71,8 @@ def seat_member(
     from_on: date,
     until_on: date | None,
     now: datetime,
+    *,
+    confirmed_by: int | None = None,
 ) -> CouncilMember:
     """Grant a person the council member role on a seat for a term, publish it and return the membership.
 
@@ -80,7 +82,7 @@ def seat_member(
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.is_occupied(seat.id, from_on, until_on), rules.SEAT_TAKEN)
     holding = people_actions.add_role_holding(
-        by, place.id, person_id, "council_member", from_on, until_on, now
+        by, place.id, person_id, "council_member", from_on, until_on, now, confirmed_by=confirmed_by
     )
     db.session.flush()
     member = CouncilMember(

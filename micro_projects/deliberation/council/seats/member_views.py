@@ -9,6 +9,7 @@ from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.people import directory
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -57,6 +58,8 @@ def members(place: str) -> str:
         kinds=seat_rules.SEAT_KINDS,
         today=today(),
         may_add=may(actor, "council.add_member", community.id, community.path),
+        may_record_handover=may(actor, "council.record_handover", community.id, community.path),
+        is_signed_in=actor is not None,
         seated=actor
         if actor and any(sitting_member.person_id == actor.person_id for sitting_member in sitting)
         else None,
@@ -104,13 +107,18 @@ def add_member_post(place: str) -> ResponseReturnValue:
     _require_permission("council.add_member", community)
     form = _build_add_form(community)
 
-    def register_member(at: datetime) -> Any:
+    def register_member(at: datetime) -> None:
         """Add the account named in the form as a council member."""
-        account = require_found(people_queries.account(form.login.data), refusals.NO_ACCOUNT)
+        if account := people_queries.account(form.login.data):
+            person_id = account.person_id
+        else:
+            person_id = require_found(
+                directory.find_typed(community, form.login.data), refusals.NO_ACCOUNT
+            ).id
         member_actions.add_member(
             get_actor(),
             community,
-            account.person_id,
+            person_id,
             seat_queries.seat(community.id, int(form.seat.data)),
             form.chosen.data,
             form.from_on.data,

@@ -65,8 +65,9 @@ NO_BY_ELECTION = Refusal("no_by_election", N_("没有这次补选。"), N_("请�
 NOT_ITS_TURN = replace(
     NO_BY_ELECTION, why=N_("这次补选现在不能办这一步，可能别人刚刚办过。"), next=N_("请刷新页面。")
 )
-NO_CANDIDATES = Refusal(
-    "no_candidates", N_("还没有候选人。"), N_("请至少写一位候选人的账号，一行一个。"), 422
+NO_CANDIDATES = Refusal("no_candidates", N_("还没有候选人。"), N_("请至少勾选或填写一位候选人。"), 422)
+CANDIDATE_WITHOUT_ACCOUNT = Refusal(
+    "candidate_without_account", N_("%(name)s还没有账号。"), N_("请先为本人开通账号，再公告补选。"), 422
 )
 NOT_ELIGIBLE = Refusal(
     "not_eligible",

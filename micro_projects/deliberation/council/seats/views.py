@@ -9,6 +9,8 @@ from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.people import directory
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
@@ -101,10 +103,19 @@ def announce(place: str, number: int) -> ResponseReturnValue:
     form = Announce()
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = queries.seat(community.id, number)
+    sitting = queries.in_office(community.id, today(), None)
+    people = {
+        person.token: person
+        for person in directory.list_choices(community)
+        if seat.kind == "group" and person.login and person.id not in sitting
+    }
+    form.nominees.choices = [SelectChoice(token, person.label) for token, person in people.items()]
 
     def announce_election(at: datetime) -> None:
         """Announce the by-election described in the form."""
-        values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
+        logins = [_find_login(community, typed) for typed in form.logins()]
+        logins += [people[token].login for token in form.nominees.data or ()]
+        values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, logins)
         election_actions.announce(get_actor(), community, seat, *values, at)
 
     def render_page(refused: Refused | None) -> str:
@@ -120,6 +131,15 @@ def announce(place: str, number: int) -> ResponseReturnValue:
     return handle_form(
         form, announce_election, render_page, lambda _done: _redirect_to_seat(place, number), within=publish
     )
+
+
+def _find_login(place: Place, typed: str) -> str:
+    """Return the login of the candidate who was typed by login or by name."""
+    person = None if people_queries.account(typed) else directory.find_typed(place, typed)
+    if person is None:
+        return typed
+    require(person.login, seat_rules.CANDIDATE_WITHOUT_ACCOUNT, name=person.name)
+    return person.login
 
 
 def _redirect_to_seat(place: str, number: int) -> ResponseReturnValue:

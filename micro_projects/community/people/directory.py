@@ -1,0 +1,127 @@
+"""Find and list an area's residents and office holders by name, for staff who choose a person."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, exists, select, union
+
+from micro_projects.community.people import queries
+from micro_projects.community.people.encrypted_field_queries import sealed_fields
+from micro_projects.community.people.identity import phone_forms
+from micro_projects.community.people.matching import bare
+from micro_projects.community.people.models import Account, Person, RoleHolding, RollEntry
+from micro_projects.community.people.roll import households
+from micro_projects.community.people.rules import UNNAMED
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.text import public_name
+
+_LONGEST_ROLL = 200
+"""Residents of a longer roll are found by typing their name."""
+
+AMBIGUOUS_NAME = Refusal(
+    "ambiguous_name", N_("有不止一位%(name)s。"), N_("请在姓名后面空一格，加上手机号或房号。"), 422
+)
+
+
+class KnownPerson(NamedTuple):
+    """A person with their full name and what tells them from a namesake. Unknown values are empty."""
+
+    id: int
+    token: str
+    name: str
+    phone: str
+    household: str
+    login: str
+    is_registered: bool
+    """Whether they are on a roll or ever held a role."""
+
+    @property
+    def label(self) -> str:
+        """Their name in a list of choices."""
+        return " · ".join(filter(None, (self.name, self.household or self.login)))
+
+
+def load_people(person_ids: Sequence[int]) -> dict[int, KnownPerson]:
+    """Return these people by id, in two queries."""
+    return {person.id: person for person in _load_matching(Person.id.in_(person_ids))}
+
+
+def list_choices(place: Place) -> list[KnownPerson]:
+    """Return an area's past and present office holders and, where a small roll goes by name, its residents."""
+    is_listed = Person.id.in_(_select_holders([place.path]))
+    if not place.needs_id_number and queries.roll_size(place.id) <= _LONGEST_ROLL:
+        is_listed = Person.id.in_(union(_select_holders([place.path]), _select_residents(place)))
+    return _load_matching(is_listed, Account.closed_at.is_(None))
+
+
+def list_namesakes(place: Place, name: str) -> list[KnownPerson]:
+    """Return the people of this name on an area's roll, or ever in office in or above it."""
+    local = union(_select_holders(queries.list_ancestor_paths(place.path)), _select_residents(place))
+    people = _load_matching(
+        Person.id.in_(local), Person.public_name.in_({name, public_name(name)}), Account.closed_at.is_(None)
+    )
+    return [person for person in people if bare(person.name) == bare(name)]
+
+
+def find_person(place: Place, name: str, *, phone: str = "", household: str = "") -> KnownPerson | None:
+    """Return the namesake whom the details confirm, or else do not contradict. Raises `Refused` if several fit."""
+    people = list_namesakes(place, name)
+    homes = {household, *households.list_spellings(place.id, household)} if people and household else set()
+    fitting = [
+        person
+        for person in people
+        if phone_forms(phone) & phone_forms(person.phone) or person.household in homes
+    ] or [person for person in people if not ((phone and person.phone) or (household and person.household))]
+    require(len(fitting) < 2, AMBIGUOUS_NAME, name=name)
+    return fitting[0] if fitting else None
+
+
+def find_typed(place: Place, typed: str) -> KnownPerson | None:
+    """Return the person meant by a full name, which a phone number or household may follow."""
+    if person := find_person(place, typed):
+        return person
+    name, _space, detail = typed.rpartition(" ")
+    return find_person(place, name, phone=detail, household=detail) if name else None
+
+
+def _select_holders(paths: Sequence[str]) -> Select[int]:
+    query = select(RoleHolding.person_id).join(Place, Place.id == RoleHolding.place_id)
+    return query.where(Place.path.in_(paths), RoleHolding.role.not_in(UNNAMED))
+
+
+def _select_residents(place: Place) -> Select[int]:
+    return select(RollEntry.person_id).filter_by(place_id=place.id, removed_at=None).correlate(None)
+
+
+def _load_matching(*conditions: ColumnElement[bool]) -> list[KnownPerson]:
+    query = (
+        select(Person, RollEntry.household, Account.login, exists().where(RoleHolding.person_id == Person.id))
+        .outerjoin(RollEntry, (RollEntry.person_id == Person.id) & RollEntry.removed_at.is_(None))
+        .outerjoin(Account, Account.person_id == Person.id)
+        .where(*conditions)
+        .order_by(Person.id)
+    )
+    rows = db.session.execute(query).all()
+    vault = queries.vault()
+    details = {
+        (person_id, kind): vault.open(wrapped, kind, ciphertext)
+        for person_id, kind, ciphertext, wrapped in sealed_fields(
+            [row[0].id for row in rows], ("name", "phone", "address")
+        )
+    }
+    return [
+        KnownPerson(
+            id=person.id,
+            token=person.token,
+            name=details.get((person.id, "name"), person.public_name),
+            phone=details.get((person.id, "phone"), ""),
+            household=household or ("" if held_role else details.get((person.id, "address"), "")),
+            login=login or "",
+            is_registered=bool(household or held_role),
+        )
+        for person, household, login, held_role in rows
+    ]

@@ -1,0 +1,57 @@
+"""Replace a whole council after its re-election."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from itertools import count
+
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import term_queries
+from micro_projects.community.places.models import Place
+from micro_projects.deliberation.council.seats import actions, election_actions, member_actions, queries
+from micro_projects.deliberation.council.seats.change_records import close_vacancy, note_vacancy
+from micro_projects.kernel.actor import Actor
+from micro_projects.web.formatting import ZONE
+
+
+def replace_members(
+    by: Actor,
+    place: Place,
+    person_ids: Sequence[int],
+    *,
+    chosen: str,
+    until_on: date,
+    seat_name: str,
+    now: datetime,
+) -> None:
+    """End every term today and seat these people in order. The caller has checked that `by` is a second person.
+
+    Seats called `seat_name` are added or abolished to fit; any other that is left over becomes vacant.
+    """
+    today = now.astimezone(ZONE).date()
+    election_actions.void_superseded(by, place, now)
+    for term in term_queries.list_unexpired(place.id, "council_member", today):
+        people_actions.end_role_holding(by, term, max(today, term.from_on), now)
+    seats = list(queries.seats(place.id, today))
+    free_numbers = (
+        number
+        for number in count(seats[-1].number + 1 if seats else 1)
+        if not queries.number_taken(place.id, number)
+    )
+    while len(seats) < len(person_ids):
+        seats.append(
+            actions.make_seat(
+                by, place, next(free_numbers), kind="group", name=seat_name, grid=None, from_on=today, now=now
+            )
+        )
+    for seat, person_id in zip(seats, person_ids, strict=False):
+        member_actions.seat_member(
+            by, place, person_id, seat, chosen, from_on=today, until_on=until_on, now=now, confirmed_by=by.id
+        )
+    for seat in seats[len(person_ids) :]:
+        close_vacancy(seat, today, now)
+        if seat.name == seat_name and seat.from_on < today:
+            seat.until_on = today
+        else:
+            note_vacancy(by, place, seat, today, now, early=False)

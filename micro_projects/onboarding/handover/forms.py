@@ -1,0 +1,74 @@
+"""The forms of a re-election."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from wtforms import DateField, Field, SelectField, StringField, TextAreaField
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.forms import UploadField
+from micro_projects.deliberation.council.sessions.rules import CHOSEN
+from micro_projects.onboarding.handover.rules import Election
+from micro_projects.onboarding.wizard.forms import check_council_size, parse_members
+from micro_projects.onboarding.wizard.rules import DUTIES
+from micro_projects.web.forms import Form, ValidationError, at_most, required
+
+
+def _check_holder(_form: Form, field: Field) -> None:
+    try:
+        parse_members(field.data or "")
+    except ValidationError:
+        raise ValidationError(_("请填写一个人的姓名；有同名的，后面加手机号或房号。")) from None
+
+
+def _build_duty_field(role: str) -> StringField:
+    return StringField(_l(DUTIES[role].label), [at_most(100), _check_holder])
+
+
+class ElectionForm(Form):
+    """The new members, their term and duties, and the election's record."""
+
+    members = TextAreaField(
+        _l("新一届成员"),
+        [required(), at_most(6000)],
+        description=_l("一行一位，连任的也要写，例如：陈一 13800000002 3栋201；已登记的人只写姓名即可。"),
+    )
+    kind = SelectField(
+        _l("怎样产生"), choices=[SelectChoice(code, _l(label)) for code, label in CHOSEN.items()]
+    )
+    held_on = DateField(_l("选举日期"), [required()])
+    scan = UploadField(_l("选举记录"), [required()])
+    from_on = DateField(_l("任期开始"), [required()], description=_l("确认晚于这一天的，从确认当天就任。"))
+    until_on = DateField(_l("任期结束（当天不再任职）"), [required()])
+    admin = _build_duty_field("admin")
+    moderator = _build_duty_field("moderator")
+    worker = _build_duty_field("worker")
+    officer = _build_duty_field("officer")
+    district = _build_duty_field("district")
+    finance = _build_duty_field("finance")
+    affairs = _build_duty_field("affairs")
+    auditor = _build_duty_field("auditor")
+
+    def validate_members(self, field: Field) -> None:
+        """Require a workable number of readable lines."""
+        check_council_size(len(parse_members(field.data)))
+
+    def read_election(self) -> Election:
+        """Return the validated answers."""
+        return Election(
+            kind=self.kind.data,
+            held_on=self.held_on.data,
+            from_on=self.from_on.data,
+            until_on=self.until_on.data,
+            members=list(parse_members(self.members.data).values()),
+            holders={
+                role: member for role in DUTIES for member in parse_members(self[role].data or "").values()
+            },
+        )
+
+
+class ReturnForm(Form):
+    """Why the record of a re-election is returned."""
+
+    reason = StringField(_l("退回原因"), [at_most(200)])
