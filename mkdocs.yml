@@ -81,6 +81,7 @@ nav:
           - admin/first-setup.zh-CN.md
           - admin/going-live.zh-CN.md
           - admin/one-community.zh-CN.md
+          - admin/handover.zh-CN.md
           - admin/identity.zh-CN.md
           - admin/existing-projects.zh-CN.md
           - admin/rehearsal.zh-CN.md
@@ -91,6 +92,7 @@ nav:
       - admin/first-setup.md
       - admin/going-live.md
       - admin/one-community.md
+      - admin/handover.md
       - admin/rehearsal.md
       - admin/settings.md
       - admin/accounts.md

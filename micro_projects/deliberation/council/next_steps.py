@@ -15,7 +15,7 @@ from micro_projects.community.next_steps.assignment import (
 )
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people import office_queries
-from micro_projects.community.people.rules import THEIRS_AFTER
+from micro_projects.community.people.rules import NEW_PASSWORD_WAIT, THEIRS_AFTER
 from micro_projects.deliberation.council.convening.next_steps import list_convening_steps
 from micro_projects.deliberation.council.paper_records.rules import RECORDABLE, TIME_TO_RECORD
 from micro_projects.deliberation.council.recusals.actions import find_interests_across
@@ -165,7 +165,7 @@ def _skip_reset_accounts(scope: Scope, step: NextStep, chair_id: int | None = No
     }
     if ready := step.people.difference(waits):
         return replace(step, people=ready)
-    return replace(step, not_before=min(waits.values(), default=None))
+    return replace(step, not_before=min(waits.values(), default=None), wait_reason=NEW_PASSWORD_WAIT)
 
 
 def _list_minutes_steps(scope: Scope, session: CouncilSession, record: OpenRecord) -> list[NextStep]:

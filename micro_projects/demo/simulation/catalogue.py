@@ -7,7 +7,13 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
-from micro_projects.demo.simulation import clerical_mishaps, post_mishaps, procedure_mishaps, project_mishaps
+from micro_projects.demo.simulation import (
+    clerical_mishaps,
+    handover_mishaps,
+    post_mishaps,
+    procedure_mishaps,
+    project_mishaps,
+)
 from micro_projects.demo.simulation.world import Mishap
 
 MISHAPS_PER_YEAR = 12
@@ -22,6 +28,7 @@ MISHAPS = (
     Mishap("lost_vote", "session.enter_record", procedure_mishaps.lose_vote, 4),
     Mishap("leave", _ANY_WORK, procedure_mishaps.take_leave, 110),
     Mishap("resignation", _ANY_WORK, procedure_mishaps.resign_office, 110),
+    Mishap("reelection", "payment.release", handover_mishaps.reelect_council, 2),
     Mishap("vacant_seat", "session.convene|notice.post", procedure_mishaps.resign_seat, 10),
     Mishap(
         "objection_rejected", "notice.post", partial(procedure_mishaps.object_to_notice, upheld=False), 14

@@ -105,6 +105,8 @@ def resign_office(world: World, player: Player, task: Task) -> str | None:
     role = player.login
     if role not in (*OFFICE_HOLDERS, "affairs") or not world.is_present(world.installation.admin):
         return None
+    if role in world.resigned:
+        return None
     if world.now.date() == world.scenario.start.date():  # a term lasts at least a day
         return None
     page = _open_roles(world, role)

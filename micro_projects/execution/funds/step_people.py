@@ -12,6 +12,7 @@ from sqlalchemy import select
 
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people import matching
+from micro_projects.community.people.rules import NEW_PASSWORD_WAIT
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.next_steps.queries import load_barred_signers
 from micro_projects.execution.procurement.conflict_queries import bidders
@@ -89,5 +90,9 @@ class Assigner:
             if ready := people.difference(self._new_signers):
                 people = ready
             else:
-                step = replace(step, not_before=min(self._new_signers[person_id] for person_id in people))
+                step = replace(
+                    step,
+                    not_before=min(self._new_signers[person_id] for person_id in people),
+                    wait_reason=NEW_PASSWORD_WAIT,
+                )
         return replace(step, roles=roles, people=people)

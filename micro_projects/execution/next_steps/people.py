@@ -12,6 +12,7 @@ from sqlalchemy import (
 
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people import matching
+from micro_projects.community.people.rules import NEW_PASSWORD_WAIT
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.queries import select_suspended
@@ -140,7 +141,10 @@ class PeopleFinder:
             return replace(step, people=ready)
         waiting = {key: until for key in step.people if (until := self._barred_signers[key])}
         return replace(
-            step, people=frozenset(waiting), not_before=min(waiting.values(), default=step.not_before)
+            step,
+            people=frozenset(waiting),
+            not_before=min(waiting.values(), default=step.not_before),
+            wait_reason=NEW_PASSWORD_WAIT if waiting else "",
         )
 
     def assign_provider(self, step: NextStep, project: OpenProject, contract: ContractRow) -> NextStep:

@@ -132,19 +132,20 @@ def apply_establishment_vote(subject_id: int, choice: str, by: Actor, now: datet
     if choice != "carry":
         audit_trail.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
         return
-    previous = committee_queries.find_established(row.place_id)
-    if previous is not None:
-        audit_trail.apply_transition(previous, COMMITTEE, "replace", by=by, at=now)
-        _cancel_future_sessions(previous, by, now)
+    dissolve_committee(by, row.place_id, REPLACED, now)
     audit_trail.apply_transition(row, COMMITTEE, "set", by=by, at=now)
     _disclose_committee(drafted, now)
 
 
-def _cancel_future_sessions(committee: StandingCommittee, by: Actor, now: datetime) -> None:
-    """Cancel the future sessions of a replaced committee. One that has already begun can no longer call a vote."""
+def dissolve_committee(by: Actor, place_id: int, reason: str, now: datetime) -> None:
+    """End the committee, if any, and cancel its future sessions. One that has begun can no longer call a vote."""
+    committee = committee_queries.find_established(place_id)
+    if committee is None:
+        return
+    audit_trail.apply_transition(committee, COMMITTEE, "replace", by=by, at=now)
     for session, _ in committee_queries.sessions(committee.place_id):
         if session.committee_id == committee.id and session.state == "convened" and now < session.starts_at:
-            convening_actions.call_off(by, session, REPLACED, now)
+            convening_actions.call_off(by, session, reason, now)
 
 
 def _disclose_committee(committee: Committee, now: datetime) -> None:

@@ -9,6 +9,7 @@ from itertools import count
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import term_queries
 from micro_projects.community.places.models import Place
+from micro_projects.deliberation.council.committee.actions import dissolve_committee
 from micro_projects.deliberation.council.seats import actions, election_actions, member_actions, queries
 from micro_projects.deliberation.council.seats.change_records import close_vacancy, note_vacancy
 from micro_projects.kernel.actor import Actor
@@ -31,6 +32,7 @@ def replace_members(
     """
     today = now.astimezone(ZONE).date()
     election_actions.void_superseded(by, place, now)
+    dissolve_committee(by, place.id, election_actions.SUPERSEDED, now)
     for term in term_queries.list_unexpired(place.id, "council_member", today):
         people_actions.end_role_holding(by, term, max(today, term.from_on), now)
     seats = list(queries.seats(place.id, today))

@@ -13,6 +13,8 @@ from sqlalchemy import select, text
 from builders.council import Council, FakeAgendaSource
 from builders.page_navigation import Person
 from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
 from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.deliberation.council import integrity, next_steps, notifications
 from micro_projects.deliberation.council.committee import actions as committee_actions
@@ -23,6 +25,7 @@ from micro_projects.deliberation.council.convening import rescheduling
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import integrity as seat_integrity
+from micro_projects.deliberation.council.seats import renewal_actions
 from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -398,3 +401,24 @@ def test_committee_page_expects_reports_only_for_decisions(
     page = council.app.test_client().get("/c/FT-LH/council/committee").text
     labels = [label for label in ("还没有向议事会报告", "没有作出决定", "尚未召开") if label in page]
     assert labels == ["还没有向议事会报告" if how == "decided" else "没有作出决定"]
+
+
+def test_committee_ends_with_the_council_that_chose_it(council: Council, waiting: FakeAgendaSource) -> None:
+    set_up(council, waiting)
+    with begin_write() as at:
+        place = place_queries.place("FT-LH")
+        supervisor = people_queries.actor(
+            people_queries.holders(place.path, at, ["affairs"])[0].person_id, at
+        )
+        members = [holder.person_id for holder in people_queries.holders(place.path, at, ["council_member"])]
+        assert committee_queries.find_established(place.id) is not None
+        renewal_actions.replace_members(
+            supervisor,
+            place,
+            members,
+            chosen="elected",
+            until_on=date(2029, 1, 1),
+            seat_name="全体居民",
+            now=at,
+        )
+        assert committee_queries.find_established(place.id) is None

@@ -1,12 +1,12 @@
-"""Handovers."""
+"""Re-elections, and two colleagues' confirmation of an administrator's request."""
 
 from __future__ import annotations
 
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0087"
-down_revision = "0086"
+revision = "0090"
+down_revision = "0089"
 branch_labels = None
 depends_on = None
 
