@@ -29,6 +29,34 @@ services:
     restart: unless-stopped
     stop_grace_period: 30s
     depends_on:
+      create-database:
+        condition: service_completed_successfully
+
+  # Creates whatever is missing, and exits. The owner is no superuser, which could bypass the triggers.
+  # The SQL is inline because a checkout's files may be unreadable inside a container.
+  create-database:
+    image: ${POSTGRES_IMAGE:-postgres:15-bookworm}
+    environment:
+      PGHOST: database
+      PGUSER: postgres
+      PGPASSWORD: ${POSTGRES_PASSWORD:?set it in .env}
+      DATABASE_PASSWORD: ${DATABASE_PASSWORD:?set it in .env}
+    entrypoint:
+      - sh
+      - -c
+      - |
+        psql --set=ON_ERROR_STOP=1 postgres <<'SQL'
+        \getenv password DATABASE_PASSWORD
+        SELECT NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'district') AS lacks_role,
+               NOT EXISTS (SELECT FROM pg_database WHERE datname = 'district') AS lacks_database \gset
+        \if :lacks_role
+          CREATE ROLE district LOGIN PASSWORD :'password';
+        \endif
+        \if :lacks_database
+          CREATE DATABASE district OWNER district TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8';
+        \endif
+        SQL
+    depends_on:
       database:
         condition: service_healthy
 
@@ -36,15 +64,13 @@ services:
     image: ${POSTGRES_IMAGE:-postgres:15-bookworm} # no newer than the application's pg_dump
     environment:
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set it in .env}
-      DATABASE_PASSWORD: ${DATABASE_PASSWORD:?set it in .env}
     volumes:
       - database:/var/lib/postgresql/data
-      - ./installers/create_database.sql:/docker-entrypoint-initdb.d/create_database.sql:ro,z
     shm_size: 256m
     restart: unless-stopped
     healthcheck:
-      # Over TCP, which opens only after the database has been created.
-      test: [CMD, pg_isready, --host=127.0.0.1, --username=district]
+      # Over TCP, which opens only after the server has been initialised.
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=postgres]
       interval: 5s
       retries: 24
 
