@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -16,8 +17,8 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.reports import overview, rules
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.compliance import rules as compliance_rules
+from micro_projects.reports.compliance.cache import load_recent_report
 from micro_projects.reports.compliance.export import summarise
-from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.idle_batches import list_idle_batches
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.web import paging
@@ -106,13 +107,14 @@ def show_overview(place: str, year: int) -> str:
 def show_compliance(place: str, year: int) -> str:
     """Show each project's three discussions and three disclosures, exceptions first."""
     scope = load_scope(place, year)
-    report = load_report(scope, now())
+    report, computed_at = load_recent_report(scope, now())
     return _render_report(
         "reports/compliance.html",
         scope,
         projects=_paginate(report.rows, "projects", scope, {}),
         others=_paginate(report.others, "others", scope, {}),
         summary=summarise(report),
+        computed_at=computed_at,
         notice_kinds=NOTICE_KINDS,
         limits=compliance_rules.LIMITS,
         steps=(*compliance_rules.STEPS, compliance_rules.DELIVERY),
@@ -120,7 +122,7 @@ def show_compliance(place: str, year: int) -> str:
     )
 
 
-def _render_report(template: str, scope: Scope, **context: Any) -> str:
+def _render_report(template: str, scope: Scope, computed_at: datetime | None = None, **context: Any) -> str:
     """Render a report with its choice of years, areas and downloads."""
     at = now()
     actor = get_actor_or_none()
@@ -130,7 +132,7 @@ def _render_report(template: str, scope: Scope, **context: Any) -> str:
         years=sorted({scope.year, *load_years(scope.place)}, reverse=True),
         months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
         is_auditor=actor is not None and actor.holds(frozenset({"auditor"}), scope.place.path),
-        now=at,
+        now=computed_at or at,
         **context,
     )
 
