@@ -638,8 +638,14 @@ def set_library_defaults() -> None:
     )  # only single characters are looked up; uses a tenth of the memory
 
 
+_PORTABLE_COMMANDS = frozenset({"--version", "simulate", "tally", "verify"})
+"""These only read files. The others need Unix file locks and `fork`."""
+
+
 def main() -> None:
     """Run the ``micro-projects`` console script."""
+    if sys.platform == "win32" and _PORTABLE_COMMANDS.isdisjoint(sys.argv[1:2]):
+        sys.exit("Windows is not supported: use WSL or the container image (docs/admin/install.md).")
     set_library_defaults()
     terminal.escape_unencodable_output()
     cli()
