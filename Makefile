@@ -58,7 +58,6 @@ check: setup-test
 	@$(BIN)/python $(BIN)/lint-imports --no-logo
 	@$(BIN)/python -m djlint templates --lint --quiet
 	@$(BIN)/python scripts/translations.py check
-	@$(BIN)/python scripts/snapshot.py check
 	@$(BIN)/python scripts/check_templates.py
 	$(BIN)/python -m bandit --quiet --recursive --severity-level medium --configfile pyproject.toml $(CODE)
 	@$(MAKE) --no-print-directory audit

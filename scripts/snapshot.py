@@ -1,6 +1,7 @@
 """Manage the demo snapshot that `make run` opens (micro_projects/demo/snapshot.py).
 
-.venv/bin/python scripts/snapshot.py                   regenerate the snapshot (takes a few minutes)
+.venv/bin/python scripts/snapshot.py                   regenerate it if its scripts have changed (a few minutes)
+.venv/bin/python scripts/snapshot.py force             regenerate it in any case
 .venv/bin/python scripts/snapshot.py check             warn if the demo scripts or default rules have changed
 .venv/bin/python scripts/snapshot.py pack HOME FILE    pack a data folder; HOME/left holds its ISO end time
 """
@@ -69,17 +70,17 @@ def main(asked: list[str]) -> None:
     """Run the subcommand in the arguments `asked`, or exit with the usage text."""
     if asked[:1] == ["check"]:
         if snapshot.is_stale():
-            print(
-                "the kept demo was played by an older script; renew it: .venv/bin/python scripts/snapshot.py"
-            )
+            print("The demo's scripts have changed. Regenerate the snapshot only if visitors would see it.")
     elif asked[:1] == ["pack"] and len(asked) == 3:
         home = Path(asked[1])
         at = datetime.fromisoformat((home / "left").read_text(encoding="utf-8"))
         snapshot.pack(home, home / snapshot.DATABASE, at, Path(asked[2]))
-    elif asked:
+    elif asked not in ([], ["force"]):
         sys.exit(__doc__)
-    else:
+    elif asked or snapshot.is_stale():
         play()
+    else:
+        print("The snapshot was made by these scripts and is kept. To replace it anyway, add: force")
 
 
 if __name__ == "__main__":

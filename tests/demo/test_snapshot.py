@@ -25,7 +25,7 @@ from micro_projects.ops import doctor
 from micro_projects.settings import from_environment
 from micro_projects.web.transactions import begin_write
 
-RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
+RENEW = "renew it: .venv/bin/python scripts/snapshot.py force"
 
 
 def test_snapshot_migrates_and_passes_integrity_checks(app: Flask) -> None:
