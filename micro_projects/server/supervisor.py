@@ -177,6 +177,8 @@ def _run_web_server(app: Flask, settings: Settings) -> None:
         "workers": settings.workers,
         "threads": threads(settings.database_url),
         "worker_class": "gthread",
+        # longer than clients and proxies keep an idle connection, or a request can cross its closing
+        "keepalive": 75,
         # recycling the only worker would interrupt service
         "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,
         "max_requests_jitter": MAX_REQUESTS // 2 if settings.workers > 1 else 0,
