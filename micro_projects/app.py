@@ -165,7 +165,8 @@ def _build_engine_options(url: str) -> dict[str, Any]:
             **common,
             "pool_size": 6,  # one per thread; a new connection must first read the schema
             "pool_use_lifo": True,
-            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 128},
+            # the common pages alone use twice the 128 statements that SQLite keeps by default
+            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 1024},
         }
     return {**common, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
 

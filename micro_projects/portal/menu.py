@@ -117,25 +117,30 @@ MOST_STAFF_ENTRIES = 8
 def build_links(entries: Iterable[Entry], place: Place | None) -> list[Link]:
     """Return links to the entries that apply in a community; without one, to those that need none."""
     links = []
+    urls = _get_known_urls(place)
     current_endpoint = request.endpoint or ""
     for entry in entries:
         if place and entry.feature and not place.uses(entry.feature):
             continue
-        if not _takes_place(entry):
-            url = url_for(entry.endpoint)
-        elif place:
-            url = url_for(entry.endpoint, place=place.code)
-        else:
-            continue
-        links.append(
-            Link(
-                str(entry.label),
-                url,
-                entry.icon,
-                current_endpoint == entry.endpoint or current_endpoint.startswith(entry.section),
-            )
-        )
+        if entry.endpoint not in urls:
+            urls[entry.endpoint] = _build_url(entry, place)
+        if url := urls[entry.endpoint]:
+            is_current = current_endpoint == entry.endpoint or current_endpoint.startswith(entry.section)
+            links.append(Link(str(entry.label), url, entry.icon, is_current))
     return links
+
+
+def _get_known_urls(place: Place | None) -> dict[str, str]:
+    """Return the URLs built so far for a community's menus, by endpoint. Every page shows dozens."""
+    known: dict[tuple[str, str], dict[str, str]] = current_app.extensions.setdefault("menu_urls", {})
+    return known.setdefault((request.script_root, place.code if place else ""), {})
+
+
+def _build_url(entry: Entry, place: Place | None) -> str:
+    """Return an entry's URL; empty if it needs a community and there is none."""
+    if not _takes_place(entry):
+        return url_for(entry.endpoint)
+    return url_for(entry.endpoint, place=place.code) if place else ""
 
 
 def build_staff_links(who: Actor | None, place: Place | None) -> list[Link]:

@@ -17,7 +17,11 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.procurement.models import Award, Procurement
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import NextStep
@@ -43,16 +47,39 @@ def list_own_steps_in(
 
 def list_own_places(actor: Actor) -> Sequence[Place]:
     """Return the areas in, above and below the actor's own, and any other in which they take part in a record."""
-    paths = {holding.path for holding in actor.holdings} | {roll.path for roll in actor.rolls}
-    if "contractor" in actor.roles:
-        paths = {""}  # a firm may win a contract anywhere
-    above = {ancestor for path in paths for ancestor in people_queries.list_ancestor_paths(path)}
-    involved = union_all(*_select_involved_places(actor.id))
+    paths = {holding.path for holding in actor.holdings if holding.role != "contractor"}
+    paths |= {roll.path for roll in actor.rolls}
+    bidding_paths = {holding.path for holding in actor.holdings if holding.role == "contractor"}
+    above = {
+        ancestor for path in paths | bidding_paths for ancestor in people_queries.list_ancestor_paths(path)
+    }
+    involved = _select_involved_places(actor.id)
+    if bidding_paths:
+        involved.append(_select_contractor_places(actor.id, bidding_paths))
     return db.session.scalars(
         select(Place).where(
-            or_(in_or_below(Place.path, paths), Place.path.in_(above), Place.id.in_(involved))
+            or_(in_or_below(Place.path, paths), Place.path.in_(above), Place.id.in_(union_all(*involved)))
         )
     ).all()
+
+
+def _select_contractor_places(person_id: int, bidding_paths: Collection[str]) -> Select[int]:
+    """Select the areas in which a representative's firm has had work, or is invited to quote."""
+    firm = select(Contractor.id).where(Contractor.person_id == person_id)
+    invited = (
+        select(Procurement.project_id)
+        .join(SubjectRow, SubjectRow.id == Procurement.project_id)
+        .where(Procurement.opened_at.is_(None), Procurement.void_at.is_(None))
+        .where(in_or_below(SubjectRow.path, bidding_paths))
+    )
+    subject_ids = union_all(
+        invited,
+        select(Award.project_id).where(Award.contractor_id.in_(firm)),
+        select(Contract.project_id).where(Contract.contractor_id.in_(firm)),
+        select(RepairOrder.project_id).where(RepairOrder.contractor_id.in_(firm)),
+        select(ServiceRequest.id).where(ServiceRequest.firm_id.in_(firm)),
+    )
+    return select(SubjectRow.place_id).where(SubjectRow.id.in_(subject_ids))
 
 
 def _select_involved_places(person_id: int) -> list[Select[int]]:

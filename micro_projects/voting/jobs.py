@@ -56,11 +56,12 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
     if not due_cycles:
         return
     candidates_by_cycle = freezing_queries.candidates([due.cycle_id for due in due_cycles], simplified)
+    cycles = freezing_queries.load_cycles([key for key, found in candidates_by_cycle.items() if found])
     for due in due_cycles:
-        cycle = cycle_queries.by_id(due.cycle_id)
-        candidates = candidates_by_cycle.get(cycle.id, [])
-        if not candidates or (due.number > 1 and freezing_queries.awaits_approval(cycle.id)):
+        candidates = candidates_by_cycle.get(due.cycle_id, [])
+        if not candidates or (due.number > 1 and freezing_queries.awaits_approval(due.cycle_id)):
             continue
+        cycle = cycles[due.cycle_id]
         earlier = queries.list_by_procedure(cycle.id, simplified) if due.number > 1 else []
         void_round = earlier[-1] if earlier and earlier[-1].state == "void" else None
         if not freezing_actions.may_freeze(cycle, candidates, now):

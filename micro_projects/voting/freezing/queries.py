@@ -57,6 +57,12 @@ def without_round(before: datetime, simplified: bool = False) -> Sequence[CycleD
     ]
 
 
+def load_cycles(cycle_ids: Sequence[int]) -> dict[int, Cycle]:
+    """Return cycles by id, loaded together: a district has a waiting one in most communities."""
+    cycles = db.session.scalars(select(Cycle).where(Cycle.id.in_(cycle_ids))) if cycle_ids else ()
+    return {cycle.id: cycle for cycle in cycles}
+
+
 def select_without_round(before: Moment, simplified: bool = False) -> Select[int, datetime, int]:
     """Build the query for open cycles whose voting phase starts by `before` and that have no running or adopted
     round: (cycle id, start of voting, number of rounds so far).
