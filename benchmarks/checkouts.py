@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -12,12 +13,19 @@ ROOT = Path(__file__).resolve().parent.parent
 
 def prepare_interpreter(checkout: Path, requirements: Literal["run", "test"]) -> str:
     """Return a Python with the checkout's locked dependencies, installing its own .venv if they differ from ours."""
-    lock = Path("requirements", f"{requirements}.txt")
+    has_dev_lock = (checkout / "requirements" / "dev.txt").exists()  # older ones keep every tool in test.txt
+    name = "dev" if requirements == "test" and has_dev_lock else requirements
+    lock = Path("requirements", f"{name}.txt")
     if not (checkout / lock).is_file():
         sys.exit(f"{checkout} is not a checkout; make one with: git worktree add --detach FOLDER COMMIT")
-    if (checkout / lock).read_bytes() == (ROOT / lock).read_bytes():
+    if _read_pins(checkout / lock) <= _read_pins(ROOT / "requirements" / "dev.txt"):
         return sys.executable
-    install = [sys.executable, str(checkout / "scripts" / "environment.py"), requirements]
+    install = [sys.executable, str(checkout / "scripts" / "environment.py"), name]
     if subprocess.run(install, stdout=sys.stderr, check=False).returncode:
         sys.exit(f"the dependencies of {checkout} could not be installed; the error is above")
     return str(checkout / ".venv" / "bin" / "python")
+
+
+def _read_pins(lock: Path) -> set[str]:
+    """Return a lock file's ``name==version`` entries."""
+    return set(re.findall(r"^\S+==\S+", lock.read_text(encoding="utf-8"), re.MULTILINE))

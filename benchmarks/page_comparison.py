@@ -8,7 +8,7 @@ import statistics
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,7 +19,7 @@ from machine import format_duration, progress, table
 from micro_projects.demo import snapshot
 
 HERE = Path(__file__).resolve().parent
-TARGET = 1.5
+NOTABLE = 1.5
 LOGINS = ("", "resident01", "worker1", "officer", "finance", "auditor")
 """A page is timed for the first of these who may see it; the empty login is an anonymous visitor."""
 Timer = subprocess.Popen[str]
@@ -42,22 +42,39 @@ class Page:
         return self.cpu_now / self.cpu_before
 
 
+def build_environment(checkout: Path, home: str) -> dict[str, str]:
+    """Return the variables that run a checkout's code on the data folder `home`."""
+    return {k: v for k, v in os.environ.items() if not k.startswith("MICRO_PROJECTS_")} | {
+        "MICRO_PROJECTS_HOME": home,
+        "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
+        "PYTHONPATH": os.pathsep.join(map(str, (checkout, checkout / "tests"))),
+    }
+
+
+def find_archive(checkout: Path) -> Path:
+    """Return a checkout's demo snapshot, or exit."""
+    archive = checkout / "micro_projects" / "demo" / "snapshot.tar.xz"
+    if not archive.is_file():
+        sys.exit(f"{checkout} is not a checkout; make one with: git worktree add --detach FOLDER b7a538e")
+    return archive
+
+
 @contextmanager
-def start_timer(checkout: Path, archive: Path) -> Iterator[Timer]:
+def start_timer(
+    checkout: Path, archive: Path, logins: Sequence[str] = LOGINS, fill: Callable[[Path], None] | None = None
+) -> Iterator[Timer]:
     """Run `page_timer.py` with the code of `checkout`, on its own copy of the demo data in `archive`."""
     with tempfile.TemporaryDirectory() as home:
         now = snapshot.unpack(Path(home), file=archive)
-        environment = {k: v for k, v in os.environ.items() if not k.startswith("MICRO_PROJECTS_")} | {
-            "MICRO_PROJECTS_HOME": home,
-            "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
-            "PYTHONPATH": os.pathsep.join(map(str, (checkout, checkout / "tests"))),
-        }
+        if fill:
+            fill(Path(home, snapshot.DATABASE))
+        environment = build_environment(checkout, home)
         command = [
             prepare_interpreter(checkout, "run"),
             "-P",
             str(HERE / "page_timer.py"),
             now.isoformat(),
-            *LOGINS,
+            *logins,
         ]
         with subprocess.Popen(
             command, cwd=checkout, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
@@ -91,9 +108,7 @@ def time_page(before: Timer, now: Timer, login: str, path: str, runs: int) -> Pa
 
 def compare(other: Path, runs: int, limit: int | None = None) -> None:
     """Print the ratios for the pages that `other` has, or for the first `limit` of its URLs."""
-    archive = other / "micro_projects" / "demo" / "snapshot.tar.xz"
-    if not archive.is_file():
-        sys.exit(f"{other} is not a checkout; make one with: git worktree add --detach FOLDER 1d5b4ee")
+    archive = find_archive(other)
     progress("starting both checkouts")
     pages = []
     missing = []
@@ -114,19 +129,19 @@ def compare(other: Path, runs: int, limit: int | None = None) -> None:
 
 
 def print_report(pages: list[Page], missing: list[str], runs: int) -> None:
-    """Print the overall ratios, then every page over the target (at least the ten worst)."""
+    """Print the overall ratios, then every notably slower page (at least the ten worst)."""
     if not pages:
         sys.exit("no page is served by both checkouts")
     before = statistics.mean(page.cpu_before for page in pages)
     now = statistics.mean(page.cpu_now for page in pages)
     ratios = [page.ratio for page in pages]
-    over = sum(ratio > TARGET for ratio in ratios)
+    over = sum(ratio > NOTABLE for ratio in ratios)
     print(
         f"{len(pages)} pages of the demo on SQLite, in process, each the median of {runs} requests after a warm-up. "
         f"Mean CPU: {format_duration(before)} in the other checkout, "
         f"{format_duration(now)} here, {now / before:.2f} ×. Ratio per page "
         f"(least / median / most): {min(ratios):.2f} / {statistics.median(ratios):.2f} / {max(ratios):.2f}; "
-        f"{over} over the target of {TARGET} ×.\n"
+        f"{over} over {NOTABLE} ×.\n"
     )
     rows = [
         [

@@ -1,6 +1,7 @@
 """Pages at 50, 5,000 and 50,000 proposals: SQL statements and CPU. Target: a constant number of statements.
 
-With ``--against FOLDER``: the CPU of every kind of page beside another checkout. Target: at most 1.5 × 1d5b4ee.
+With ``--against FOLDER``: the CPU of every kind of page beside another checkout.
+With ``--everyday`` too: `init`, the common pages in rotation, and a community with 500 closed projects.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from everyday import compare_everyday
 from flask import Flask, template_rendered
 from flask.testing import FlaskClient
 from page_comparison import compare
@@ -259,8 +261,13 @@ def main() -> None:
     parser.add_argument("--against", type=Path, metavar="FOLDER", help="the checkout to compare with")
     parser.add_argument("--runs", type=int, default=7, help="requests per page in a comparison")
     parser.add_argument("--limit", type=int, help="compare only this many URLs")
+    parser.add_argument("--everyday", action="store_true", help="compare the figures that have targets")
     options = parser.parse_args()
-    if options.against:
+    if options.everyday and not options.against:
+        parser.error("--everyday needs --against FOLDER")
+    if options.everyday:
+        compare_everyday(options.against.resolve(), options.runs)
+    elif options.against:
         compare(options.against.resolve(), options.runs, options.limit)
     else:
         measure_growth()

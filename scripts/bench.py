@@ -25,6 +25,7 @@ FOLDER = ROOT / "benchmarks"
 PARTS = (
     "checkouts",
     "copying",
+    "everyday",
     "filled",
     "founded",
     "large_crowds",
