@@ -21,7 +21,9 @@ _MOST_CHAIR_STEPS = 60
 
 def plan_late_hiding(world: World) -> list[MarkedPost]:
     """Return what to hide once the year is over, when it has the most copies. The first proposal stays."""
-    proposals = [post for post in world.posts if post.kind == "proposal"][1:]
+    proposals = [post for post in world.posts if post.kind == "proposal" and post.path][1:]
+    for post in proposals:  # one from the pool has a new code
+        post.path = world.get_player(SUCCESSOR).open(post.path).path
     for post, fate in zip(world.rng.sample(proposals, len(proposals)), _FATES, strict=False):
         post.fate = fate
     world.plans.append((world.now + _APPEALS_END, lambda _world: None))  # an appeal period is on no board

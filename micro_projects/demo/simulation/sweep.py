@@ -32,7 +32,8 @@ _SIGNED = re.compile(
     r"^/evidence/|!.*evidence|^/notices/[^/]*\.json|/(round\.json|result\.json|records\.pb)$"
 )
 """Raw log entries and bundles, which keep hidden text until it is redacted."""
-_SLOW = re.compile(r"\.(pdf|zip)$|/dossier$|^/disclosures/")
+_MAY_LOSE_TEXT = re.compile(r"^/evidence/|!.*evidence|^/disclosures/|^/c/[^/]+(/notices(\.atom)?)?$")
+"""A redacted entry is replaced by a new one, and the latest news moves on."""
 _COMMUNITY_PAGES = (
     *("", "/notices", "/notices.atom", "/notices.ics", "/sessions", "/sessions.ics", "/activities"),
     *("/proposals", "/projects", "/oversight", "/words", "/map.geojson"),
@@ -51,8 +52,8 @@ class Reading:
 
 
 def read_baseline(world: World) -> Reading:
-    """Note where a visitor finds each mark before posts are hidden. PDFs and archives repeat their pages."""
-    reading = read_pages(browser(world.app), _list_start_paths(world), is_quick=True)
+    """Note where a visitor finds each mark before posts are hidden."""
+    reading = read_pages(browser(world.app), _list_start_paths(world))
     reading.marks[_INBOX] = _read_inbox(world)
     return reading
 
@@ -72,14 +73,12 @@ def sweep_pages(world: World, baseline: Reading) -> list[str]:
     return [*findings, *find_losses(world.posts, baseline, public)]
 
 
-def read_pages(client: httpx.Client, paths: Iterable[str], *, is_quick: bool = False) -> Reading:
+def read_pages(client: httpx.Client, paths: Iterable[str]) -> Reading:
     """Open these paths, and every page and export of a record that they lead to."""
     reading = Reading()
     queue = list(dict.fromkeys(path for path in paths if "!" not in path))
     for url in queue:
         path = urlsplit(url).path
-        if is_quick and _SLOW.search(path):
-            continue
         try:
             response = client.get(url)
         except Exception as error:  # a streamed download fails after its status was sent
@@ -109,15 +108,13 @@ def find_losses(posts: Sequence[MarkedPost], before: Reading, after: Reading) ->
         label = f"the {post.fate} {post.kind} {post.mark}"
         if not any(marks[post.mark] for path, marks in after.marks.items() if path.startswith(post.path)):
             yield f"no page of {post.path} shows {label}"
+        is_echoed = any(other.mark == post.mark and other.is_removed for other in posts)
         for path, marks in before.marks.items():
+            if is_echoed and path.endswith("/comments"):  # only the hidden comment had it
+                continue
             expected = marks[post.mark] if path == _INBOX else min(marks[post.mark], 1)
-            if after.marks[path][post.mark] < expected and not _lists_latest(path):
+            if after.marks[path][post.mark] < expected and not _MAY_LOSE_TEXT.search(path):
                 yield f"{path} has lost {label}"
-
-
-def _lists_latest(path: str) -> bool:
-    """Return whether a page shows only the latest news, so that text leaves it in time."""
-    return bool(re.fullmatch(r"/c/[^/]+(/notices(\.atom)?)?", path))
 
 
 def _read_inbox(world: World) -> Counter[str]:

@@ -87,7 +87,7 @@ def play_year(seed: int, say: Say) -> YearResult:
 def _hide_remaining_posts(engine: Engine) -> sweep.Reading:
     """Hide posts of the finished year and play on until their reviews end. Return the pages as they were."""
     world = engine.world
-    _sign_log(world)
+    _sign_and_print(world)
     baseline = sweep.read_baseline(world)
     for day, post in enumerate(post_mishaps.plan_late_hiding(world)):
         # An entry has one redaction request at a time.
@@ -98,9 +98,11 @@ def _hide_remaining_posts(engine: Engine) -> sweep.Reading:
     return baseline
 
 
-def _sign_log(world: World) -> None:
+def _sign_and_print(world: World) -> None:
     world.clock.forward(timedelta(minutes=10))  # lets the signer cover the last entries
     sign_due(world.app)
+    while make_due(world.app):
+        pass
 
 
 def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
@@ -117,9 +119,7 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
 def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading | None = None) -> YearResult:
     """Count what is unfinished, open the pages, and run `doctor` and `verify`. Bundles are kept in `folder`."""
     world = engine.world
-    _sign_log(world)
-    while make_due(world.app):
-        pass
+    _sign_and_print(world)
     money_findings = [*world.money_findings, *checks.compare_money(world)]
     page_findings = sweep.sweep_pages(world, baseline or sweep.Reading())
     with world.app.app_context():
