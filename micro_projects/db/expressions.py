@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, cast
 
-from sqlalchemy import ColumnElement, and_, false, func, literal_column, or_
+from sqlalchemy import ColumnElement, Integer, and_, false, func, literal_column, or_
+from sqlalchemy.ext.compiler import compiles
+from sqlalchemy.sql.compiler import SQLCompiler
+from sqlalchemy.sql.functions import FunctionElement
 
 
 def inline_literal(value: int | str) -> ColumnElement[Any]:
@@ -32,3 +35,16 @@ def starts_with(column: Any, value: Any) -> ColumnElement[bool]:
 def in_or_below(column: Any, paths: Iterable[Any]) -> ColumnElement[bool]:
     """Return the condition that the area path in `column` equals or lies below one of `paths`."""
     return or_(false(), *(starts_with(column, path) for path in paths))
+
+
+class BytePosition(FunctionElement[int]):
+    """Where the bytes of the second argument start in the first, counting from 1; 0 if they do not occur."""
+
+    type = Integer()
+    inherit_cache = True
+
+
+@compiles(BytePosition)
+def _compile_byte_position(element: BytePosition, compiler: SQLCompiler, **options: Any) -> str:
+    function = "instr" if compiler.dialect.name == "sqlite" else "pg_catalog.position"
+    return f"{function}({compiler.process(element.clauses, **options)})"

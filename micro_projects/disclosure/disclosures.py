@@ -132,6 +132,18 @@ KINDS = (
         "redaction.confirm",
     ),
     DisclosureKind(
+        "mask",
+        N_("改用占位文字"),
+        N_("公开记录引用的内容被隐藏时公开：涉及多少条记录、哪些公示。"),
+        "conduct.hide",
+    ),
+    DisclosureKind(
+        "replacement",
+        N_("替代文本"),
+        N_("遮盖已隐藏的内容时公开：被遮盖的部分去除有关文字后的全文。"),
+        "redaction.confirm",
+    ),
+    DisclosureKind(
         "redaction.appealed",
         N_("遮盖申诉"),
         N_("收到对遮盖的申诉时公开。"),

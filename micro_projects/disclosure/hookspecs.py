@@ -91,6 +91,11 @@ def entry_disclosed(subject: Subject, disclosure_kind: str, message: Sentence, n
     """An entry about a subject was added to the public log."""
 
 
+@Hook
+def compose_minutes(session_id: int, /) -> str:
+    """Return the text of a meeting's minutes as it was published, with placeholders for what is masked now."""
+
+
 @KindEvent
 def mask_changed(subject_id: int, now: datetime, /) -> None:
     """A proposal's or project's stored text was masked or put back, so indexes of it are out of date."""

@@ -37,7 +37,7 @@ TERMS = 1500
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
     """Index a notice by the name of its kind and its summary sentence."""
     part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
-    sentence = (part.body or b"").decode()
+    sentence = (part.shown_body or b"").decode()
     put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
 
 
@@ -121,7 +121,7 @@ def reindex_masked_project(project_id: int, now: datetime) -> None:
 def _reindex_notices(subject: Proposal | Project) -> None:
     for notice in log_queries.of_subject(subject.id):
         part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
-        sentence = mask_queries.mask_title(subject, (part.body or b"").decode())
+        sentence = mask_queries.mask_title(subject, (part.shown_body or b"").decode())
         put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, notice.posted_at)
 
 

@@ -9,7 +9,7 @@ from sqlalchemy import LargeBinary, Text, select
 
 from micro_projects.extensions import Base, db
 
-SEALED = ("mask.", "masked_text.", "redaction_part.", "file.sealed_alt")
+SEALED = ("mask.", "masked_text.", "masked_passage.", "redaction_part.", "file.sealed_alt")
 
 
 def find_stored(pattern):

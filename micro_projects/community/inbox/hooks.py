@@ -26,9 +26,9 @@ ON_NOTICE = N_("您关注的“%(title)s”有新的公示；有不同意见，�
 
 def notify_of_disclosure(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
     """Send the summary of a new public log entry to its subject's followers, except for public notices, which have
-    their own notification.
+    their own notification, and replacements, which follow a redaction.
     """
-    if not kind.startswith("notice."):
+    if not kind.startswith(("notice.", "replacement")):
         actions.send_to_followers(ref, sentence, now)
 
 

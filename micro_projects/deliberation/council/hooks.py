@@ -139,7 +139,12 @@ def is_draw_needed() -> ColumnElement[bool]:
     )
 
 
+def _compose_minutes(session_id: int) -> str:
+    return minutes_actions.text_of(db.session.get_one(Minutes, session_id), queries.suggestions(session_id))
+
+
 BINDINGS = (
+    disclosure_hookspecs.compose_minutes.bind(_compose_minutes),
     disclosure_hookspecs.list_correctable.bind("session", list_session_records),
     file_hookspecs.check_file_owner.bind("session", may_open_scan),
     disclosure_hookspecs.select_lot_needed.bind(LOT_PURPOSE, is_draw_needed),

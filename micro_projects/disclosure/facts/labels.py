@@ -200,6 +200,7 @@ LABELS = voting_labels.LABELS | {
     "ledger_stage": N_("导入时的进展"),
     "location": N_("地点"),
     "log": N_("日志"),
+    "masked_notices": N_("改用占位文字的公示"),
     "log_root": N_("日志根值"),
     "log_size": N_("日志条数"),
     "lost_first": N_("暂缺的第一条"),

@@ -6,12 +6,14 @@ import re
 
 from flask_babel import gettext as _
 
+from micro_projects.disclosure.masks.rules import COPY
 from micro_projects.kernel.refusal import N_
 
 NAMES = {
     "answer": N_("答复全文"),
     "explanations": N_("结果说明"),
     "facts": N_("全部事实数据"),
+    "arguments": N_("摘要中的数据"),
     "good": N_("哪里好"),
     "leaves": N_("前一本日志里没有签上名的各条的校验值（给程序读的）"),
     "looked": N_("看了什么"),
@@ -38,6 +40,8 @@ def part_name(name: str) -> str:
     """Return the translated display name of a log entry's content part, such as `photo-2`, or `name` itself if it
     has none.
     """
+    if name.startswith(COPY):
+        return str(_("%(part)s（替代文本）", part=part_name(name.removeprefix(COPY))))
     match = _NUMBER.fullmatch(name)
     if match and match[1] in NUMBERED:
         return str(_(NUMBERED[match[1]], n=match[2]))

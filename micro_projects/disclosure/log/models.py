@@ -10,11 +10,12 @@ from sqlalchemy import (
     Index,
     UniqueConstraint,
     false,
+    literal_column,
     select,
     true,
 )
 from sqlalchemy.ext.hybrid import hybrid_property
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.indexes import index_not_null, limit_column_statistics
 from micro_projects.db.triggers import (
@@ -27,6 +28,8 @@ from micro_projects.db.triggers import (
 from micro_projects.disclosure.boards import models as board_models
 from micro_projects.disclosure.extensions import models as extension_models
 from micro_projects.disclosure.extensions import uptime_models
+from micro_projects.disclosure.masks.models import ShownPart
+from micro_projects.disclosure.masks.rules import ARGUMENTS
 from micro_projects.disclosure.objections import models as objection_models
 from micro_projects.disclosure.printouts import models as printout_models
 from micro_projects.disclosure.redactions.models import Redaction  # noqa: F401
@@ -86,6 +89,21 @@ class LogEntry(Base):
     sentence_facts: Mapped[str]
     """The message's arguments, as canonical JSON."""
     supersedes: Mapped[int | None]
+    shown_instead: Mapped[bytes | None] = column_property(
+        select(ShownPart.body)
+        .where(
+            ShownPart.log_id == log_id,
+            ShownPart.index == index,
+            ShownPart.name == literal_column(f"'{ARGUMENTS}'"),
+        )
+        .correlate_except(ShownPart)
+        .scalar_subquery()
+    )
+
+    @property
+    def shown_facts(self) -> str:
+        """The message's arguments for rendering: masked, replaced, or empty if they are redacted."""
+        return self.shown_instead.decode() if self.shown_instead else self.sentence_facts
 
 
 class LogNode(Base):
@@ -111,6 +129,18 @@ class ContentPart(Base):
     media: Mapped[str]
     salt: Mapped[bytes | None]
     body: Mapped[bytes | None]
+    """The signed bytes. Anything rendered uses `shown_body`."""
+    shown_instead: Mapped[bytes | None] = column_property(
+        select(ShownPart.body)
+        .where(ShownPart.log_id == log_id, ShownPart.index == index, ShownPart.name == name)
+        .correlate_except(ShownPart)
+        .scalar_subquery()
+    )
+
+    @property
+    def shown_body(self) -> bytes | None:
+        """The content without hidden text; None if it is redacted and has no replacement."""
+        return self.shown_instead or self.body
 
 
 class Notice(Base):

@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import delete, select
+from sqlalchemy import select
 
-from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.models import File
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
-from micro_projects.disclosure.masks import copies, queries, rules
-from micro_projects.disclosure.masks.cells import Cell, Record
+from micro_projects.disclosure.masks import copies, log_entries, queries, rules, shown_parts, signed_parts
+from micro_projects.disclosure.masks.cells import Record
+from micro_projects.disclosure.masks.layers import Layers, get_cell
 from micro_projects.disclosure.masks.models import Mask, MaskedText
+from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.extensions import Base, db
 
 _TITLE_KEYS = ("title", "name", "about_title", "text_zh")
+_INDEXED = (*copies.TITLED, "variation")
+"""The search index has their text; a variation's is in the summary of its notice."""
 _NEVER_FILLED = ("proposal", "proposal_version", "merge_offer", "file")
 """A placeholder in these is hashed, or stands for something else."""
 
@@ -37,7 +40,20 @@ def hide(cause: str, row: Base, place_id: int, now: datetime, *, held: bool = Fa
         _restore_text(mask)
     mask.placeholder = rules.HELD if held else rules.HIDDEN
     mask.at = now
+    _apply_and_disclose(mask, now)
+
+
+def upgrade_mask(mask: Mask, now: datetime) -> None:
+    """Apply a mask of release 1.2.0 again, which extends it to what is rendered from the log."""
+    _restore_text(mask)
+    _apply_and_disclose(mask, now)
+
+
+def _apply_and_disclose(mask: Mask, now: datetime) -> None:
+    before = shown_parts.list_entry_keys(mask.cause)
     _apply_mask(mask)
+    if added := shown_parts.list_entry_keys(mask.cause) - before:
+        log_entries.disclose_mask(mask, added, now)
 
 
 def redact(cause: str, record: Record, phrases: Collection[str], place_id: int, now: datetime) -> None:
@@ -70,10 +86,20 @@ def supersede(cause: str) -> None:
             for _column, text in queries.list_covered_fields(mask)
             if not any(rules.contains_copy(kept, text) for kept in current)
         }
-        _restore_text(mask)
-        mask.phrases = json.dumps(sorted(dropped), ensure_ascii=False)
-        _apply_mask(mask)
-        reapply(record)
+        _narrow_mask(mask, dropped)
+
+
+def narrow(cause: str, passages: Collection[str]) -> None:
+    """Narrow a mask to these passages of its record. Its files stay sealed."""
+    db.session.flush()
+    for mask in queries.list_masks(cause):
+        _narrow_mask(mask, passages)
+
+
+def _narrow_mask(mask: Mask, phrases: Collection[str]) -> None:
+    _restore_text(mask)
+    mask.phrases = json.dumps(sorted(phrases), ensure_ascii=False)
+    reapply(queries.get_record(mask))
 
 
 def lift(*causes: str) -> None:
@@ -84,6 +110,7 @@ def lift(*causes: str) -> None:
         tokens = set(mask.files.split())
         at = mask.at
         _restore_text(mask)
+        shown_parts.link_passages(mask, {}, Sources())
         db.session.delete(mask)
         tokens -= queries.load_masked_tokens() | queries.load_redacted_tokens()
         for file in db.session.scalars(select(File).where(File.token.in_(tokens))):
@@ -105,72 +132,38 @@ def _apply_mask(mask: Mask) -> None:
             file_actions.seal(file)
         db.session.flush()
     phrases = {text for _column, text in fields}
-    for cell, shown in copies.read_written(record).items():
-        _mask_cell(mask, cell, shown, phrases)
+    values = copies.read_written(record)
+    sought = dict.fromkeys(values, phrases)
     # A location such as "the community centre" is in shared documents for reasons of their own.
     quoted = {text for column, text in fields if column == "title" or record.table_name not in copies.TITLED}
     for rows in copies.iter_copy_rows(record, mask.place_id):
-        sought = quoted if rows.is_shared else phrases
-        if sought and not (rows.is_shared and mask.placeholder == rules.HELD):
-            needles = {spelling for phrase in sought for spelling in rules.list_spellings(phrase)}
-            for cell, shown in copies.read_copies(rows, {*needles, *rules.PLACEHOLDERS}).items():
-                _mask_cell(mask, cell, shown, sought)
+        wanted = quoted if rows.is_shared else phrases
+        if wanted and not (rows.is_shared and mask.placeholder == rules.HELD):
+            needles = {
+                spelling
+                for phrase in wanted
+                for spelling in rules.list_spellings(rules.strip_final_stop(phrase))
+            }
+            found = copies.read_copies(rows, {*needles, *rules.PLACEHOLDERS})
+            values |= found
+            sought = dict.fromkeys(found, wanted) | sought
+    sources = Sources()
+    Layers(values, sources).add(mask, sought)
+    mask.is_linked = True
+    db.session.flush()
+    db.session.expire_all()  # minutes are composed from their rows
+    if mask.placeholder != rules.HELD:  # a held text was never published
+        shown_parts.link_passages(mask, signed_parts.find_passages(mask, sources), sources)
     _announce_change(record, mask.at)
 
 
-def _mask_cell(mask: Mask, cell: Cell, shown: str, phrases: Collection[str]) -> None:
-    layers = queries.list_layers(cell, shown)
-    original = layers[0].original if layers else shown
-    found = sorted(phrase for phrase in phrases if _replace(cell, original, [phrase], mask) != original)
-    if found and all(layer.mask_id != mask.id for layer in layers):
-        if not layers:  # any that exist are from before the row was rewritten
-            db.session.execute(delete(MaskedText).filter_by(**cell._asdict()))
-        layer = _add_layer(mask, cell, original, found, shown)
-        _show_layers(cell, [*layers, layer], layer)
-
-
-def _add_layer(mask: Mask, cell: Cell, original: str, phrases: list[str], shown: str) -> MaskedText:
-    encoded = json.dumps(phrases, ensure_ascii=False)
-    layer = MaskedText(mask_id=mask.id, **cell._asdict(), original=original, phrases=encoded, shown=shown)
-    db.session.add(layer)
-    return layer
-
-
-def _replace(cell: Cell, value: str, phrases: Collection[str], mask: Mask) -> str:
-    return cell.rewrite(value, lambda _key, text: rules.replace_phrases(text, phrases, mask.placeholder))
-
-
-def _show_layers(cell: Cell, layers: Sequence[MaskedText], changed: MaskedText) -> None:
-    """Write the cell's original with these layers applied. `changed` is the layer being added or removed."""
-    shown = changed.original
-    masks = {
-        phrase: db.session.get_one(Mask, layer.mask_id)
-        for layer in layers
-        for phrase in json.loads(layer.phrases)
-    }
-    for phrase in sorted(masks, key=len, reverse=True):  # one mask's phrase may contain another's
-        shown = _replace(cell, shown, [phrase], masks[phrase])
-    changed.next_shown = shown
-    changed.is_changing = True
-    db.session.flush()
-    cell.write(shown)
-    for layer in (*layers, changed):
-        layer.shown = shown
-    changed.next_shown = None
-    changed.is_changing = False
-    db.session.flush()
-
-
 def _restore_text(mask: Mask) -> None:
-    for layer in db.session.scalars(select(MaskedText).filter_by(mask_id=mask.id)).all():
-        cell = Cell(layer.table_name, layer.row_key, layer.column_name)
-        if cell.record.load().get(cell.column_name) == layer.shown:
-            others = [other for other in queries.list_layers(cell, layer.shown) if other is not layer]
-            _show_layers(cell, others, layer)
-        db.session.delete(layer)
+    cells = [get_cell(layer) for layer in db.session.scalars(select(MaskedText).filter_by(mask_id=mask.id))]
+    Layers({cell: cell.record.load().get(cell.column_name) or "" for cell in cells}, Sources()).remove(mask)
     if mask.table_name in copies.TITLED:
         _fill_later_copies(mask)
     db.session.flush()
+    db.session.expire_all()
 
 
 def _fill_later_copies(mask: Mask) -> None:
@@ -184,19 +177,16 @@ def _fill_later_copies(mask: Mask) -> None:
     for rows in copies.iter_copy_rows(queries.get_record(mask), mask.place_id):
         if rows.is_shared or rows.table_name in _NEVER_FILLED:
             continue
-        for cell, shown in copies.read_copies(rows, [mask.placeholder]).items():
-            if (filled := cell.rewrite(shown, fill)) != shown and not queries.list_layers(cell, shown):
-                db.session.execute(delete(MaskedText).filter_by(**cell._asdict()))
-                layer = _add_layer(mask, cell, filled, [], shown)
-                _show_layers(cell, [], layer)
-                db.session.delete(layer)
+        values = copies.read_copies(rows, [mask.placeholder])
+        Layers(values, Sources()).fill(
+            mask, {cell: cell.rewrite(shown, fill) for cell, shown in values.items()}
+        )
 
 
 def _announce_change(record: Record, at: datetime) -> None:
     """Reload the rows that this session holds, and have the search indexes follow."""
     db.session.flush()
     db.session.expire_all()
-    for subject_id in copies.load_family(record):
-        disclosure_hookspecs.mask_changed.emit(
-            db.session.get_one(SubjectRow, subject_id).kind, subject_id, at
-        )
+    if record.table_name in _INDEXED:
+        for owner in copies.list_owners(record):
+            disclosure_hookspecs.mask_changed.emit(owner.kind, owner.id, at)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Table, and_, select, update
+from sqlalchemy import ColumnElement, Table, and_, bindparam, select, update
 from sqlalchemy.orm import object_mapper
 
 from micro_projects.db import user_text
@@ -55,12 +56,23 @@ class Cell(NamedTuple):
 
     def write(self, value: str) -> None:
         """Store a value."""
-        table = get_table(self.table_name)
-        values: dict[str, Any] = {self.column_name: value}
-        if self.table_name == "session_live":
-            values["version"] = table.c.version + 1  # makes the meeting's screens reload
-        differs = table.c[self.column_name] != value
-        db.session.execute(update(table).where(self.record.match(), differs).values(values))
+        write_cells({self: value})
+
+
+def write_cells(values: Mapping[Cell, str]) -> None:
+    """Store values, with one statement for each column."""
+    rows: dict[tuple[str, str], list[dict[str, object]]] = defaultdict(list)
+    for cell, value in values.items():
+        keys = zip(get_table(cell.table_name).primary_key, cell.row_key.split(), strict=True)
+        parameters = {f"key_{column.name}": column.type.python_type(key) for column, key in keys}
+        rows[cell.table_name, cell.column_name].append({**parameters, "new_value": value})
+    for (table_name, column_name), batch in rows.items():
+        table = get_table(table_name)
+        statement = update(table).values({column_name: bindparam("new_value")})
+        if table_name == "session_live":
+            statement = statement.values(version=table.c.version + 1)  # makes the meeting's screens reload
+        is_row = (column == bindparam(f"key_{column.name}") for column in table.primary_key)
+        db.session.execute(statement.where(*is_row, table.c[column_name] != bindparam("new_value")), batch)
 
 
 def get_table(name: str) -> Table:

@@ -1,6 +1,6 @@
 """Which rows hold a record's text, its photos and its copies.
 
-Copies are sought only in related rows, so that hiding one text never blanks another that happens to be the same.
+A copy is in a row that refers to the record. Where several records share a row, `quotations` tells them apart.
 """
 
 from __future__ import annotations
@@ -35,6 +35,9 @@ _READ_IN_COUNCIL = frozenset(
     {"agenda_opinion", "interest", "motion", "need", "opinion", "requirement"}
     | {"screening_appeal", "speech", "variation"}
 )
+_NEVER_SENT = frozenset({"answer", "argument", "comment", "impression", "question", "speech", "statement"})
+"""Notifications link to these posts without quoting them."""
+_NEVER_OWNERS = frozenset({"contractor", "cycle", "file", "lot", "notice", "person", "place"})
 
 
 class Rows(NamedTuple):
@@ -101,6 +104,34 @@ def load_family(record: Record) -> dict[int, str]:
     return {subject.id: subject.code for subject in subjects}
 
 
+def list_owners(record: Record) -> Sequence[SubjectRow]:
+    """Return the subjects that a record is or belongs to, such as an answer's finding and that finding's project."""
+    ids: set[int] = set()
+    reached = [record]
+    for current in reached:
+        if current.table_name in TITLED:
+            ids.update(load_family(current))
+            continue
+        row = current.load()
+        if current.table_name == "subject":
+            ids.add(row["id"])
+            parents = [Record(row["kind"], current.row_key)] if row["kind"] in TITLED[:2] else []
+        else:
+            parents = [
+                Record(key.column.table.name, str(row[key.parent.name]))
+                for key in get_table(current.table_name).foreign_keys
+                if row.get(key.parent.name)
+                and key.column.primary_key
+                and len(key.column.table.primary_key) == 1
+            ]
+        reached.extend(
+            parent for parent in parents if parent.table_name not in _NEVER_OWNERS and parent not in reached
+        )
+    return db.session.scalars(
+        select(SubjectRow).where(SubjectRow.id.in_(ids), SubjectRow.kind != "cycle")
+    ).all()
+
+
 def list_codes(record: Record) -> set[str]:
     """Return the codes under which the log prints a record's title; empty if it has none."""
     if record.table_name == "partner":  # the organisation may also be a donor or a contractor
@@ -140,7 +171,8 @@ def iter_copy_rows(record: Record, place_id: int) -> Iterator[Rows]:
             if about
             else item.session_id.in_([row["session_id"]] if row.get("session_id") else sessions)
         )
-    yield from _iter_message_rows(family, db.session.get_one(Place, place_id))
+    if record.table_name not in _NEVER_SENT:
+        yield from _iter_message_rows(record, db.session.get_one(Place, place_id))
 
 
 def _iter_family_rows(family: dict[int, str]) -> Iterator[Rows]:
@@ -168,22 +200,23 @@ def _iter_family_rows(family: dict[int, str]) -> Iterator[Rows]:
 def _iter_council_rows(is_related_item: ColumnElement[bool]) -> Iterator[Rows]:
     yield (items := Rows("agenda_item", is_related_item, is_shared=True))
     yield _match("motion", "item_id", _select("id", items))._replace(is_shared=True)
-    for name in ("minutes", "paper_record", "session_live"):
+    for name in ("minutes", "minutes_suggestion", "paper_record", "session_live"):
         yield _match(name, "session_id", _select("session_id", items))._replace(is_shared=True)
 
 
-def _iter_message_rows(family: dict[int, str], place: Place) -> Iterator[Rows]:
-    """Yield the community's messages, except those that are known to be about another title."""
+def _iter_message_rows(record: Record, place: Place) -> Iterator[Rows]:
+    """Yield the messages whose topic may quote the record, and those that were stored without a topic."""
+    owners = list_owners(record)
     local = select(SubjectRow.id).filter_by(place_id=place.id)
     titled = local.with_only_columns(SubjectRow.code).where(SubjectRow.kind.in_(TITLED))
     for name in ("letter", "mailing"):
         message = get_table(name).c
-        unattributed = message.subject_id.is_(None) & message.topic.is_(None)
-        is_local = message.topic.startswith(f"{place.code}-")
-        related = (
-            is_local & message.topic.not_in(titled) if family else is_local | message.subject_id.in_(local)
-        )
-        yield Rows(name, unattributed | related, is_shared=True)
+        related = message.subject_id.is_(None) & message.topic.is_(None)
+        related |= message.topic.startswith(f"{place.code}-") & message.topic.not_in(titled)
+        if record.table_name not in TITLED:
+            related |= message.topic.in_([owner.code for owner in owners])
+            related |= message.subject_id.in_([owner.id for owner in owners])
+        yield Rows(name, related, is_shared=True)
     for name in ("announcement", "dispatch"):
         area = get_table(name).c.place_id
         yield Rows(name, area.is_(None) | (area == place.id), is_shared=True)

@@ -33,5 +33,7 @@ def list_mask_steps(scope: Scope) -> list[NextStep]:
             confidential=True,
         )
         people = scope.find_people(roles, mask.place_id)
-        steps.append(NextStep("redaction.request", record, REQUEST, roles=roles, people=people))
+        steps.append(
+            NextStep("redaction.request", record, REQUEST, roles=roles, people=people, due=mask.due_at)
+        )
     return steps

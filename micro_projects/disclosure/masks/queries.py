@@ -92,9 +92,13 @@ def read_current(record: Record) -> dict[str, str]:
 def list_covered_fields(mask: Mask) -> list[tuple[str, str]]:
     """Return the (column, text) pairs that a mask covers."""
     fields = list_fields(get_record(mask))
-    return (
-        fields if mask.phrases is None else [pair for pair in fields if pair[1] in json.loads(mask.phrases)]
-    )
+    if mask.phrases is None:
+        return fields
+    phrases = set(json.loads(mask.phrases))
+    passages = sorted(phrases - {text for _column, text in fields})
+    return [pair for pair in fields if pair[1] in phrases] + [
+        (column, passage) for column, text in fields for passage in passages if passage in text
+    ]
 
 
 def list_texts(row: Base) -> list[str]:

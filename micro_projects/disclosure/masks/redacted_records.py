@@ -12,7 +12,7 @@ from micro_projects.disclosure.corrections.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.masks import actions, copies, queries, rules, signed_parts
 from micro_projects.disclosure.masks.cells import Record
-from micro_projects.disclosure.masks.models import Mask
+from micro_projects.disclosure.masks.models import Mask, MaskedPassage
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.extensions import db
@@ -28,11 +28,25 @@ def sync_masks(log_id: int, index: int) -> None:
         if redaction.state == "restored":
             actions.lift(redaction.code)
         elif redaction.state == "hidden" and not queries.list_masks(redaction.code):
-            for record, phrases in _find_redacted_texts(redaction, entry).items():
+            found = _find_hidden_texts(redaction) if redaction.follows_hiding else None
+            for record, phrases in (
+                _find_redacted_texts(redaction, entry) if found is None else found
+            ).items():
                 actions.redact(redaction.code, record, phrases, entry.place_id, redaction.state_since)
     if entry.kind == ENTRY_KIND:  # its record has just reread its corrected title
         for record in copies.find_titled([entry.subject_code or ""]).values():
             actions.reapply(record)
+
+
+def _find_hidden_texts(redaction: Redaction) -> dict[Record, set[str]] | None:
+    """Return what the log quotes of the hidden records and no redaction masks yet; None if that is not recorded."""
+    query = select(Mask.table_name, Mask.row_key, MaskedPassage.phrases).join(MaskedPassage)
+    rows = db.session.execute(query.where(Mask.cause == redaction.cause).distinct()).all()
+    quoted = {(Record(table, key), text) for table, key, phrases in rows for text in json.loads(phrases)}
+    found: dict[Record, set[str]] = defaultdict(set)
+    for record, text in sorted(quoted - _load_masked_by_group(redaction)):
+        found[record].add(text)
+    return found if rows else None
 
 
 def _find_redacted_texts(redaction: Redaction, entry: LogEntry) -> dict[Record, set[str]]:

@@ -16,7 +16,17 @@ DISTINCT_LENGTH = 6
 """A shorter text may occur by chance, so it counts as a copy only on its own, in quotation marks or as a cell."""
 _OPENERS = '“《"\n,;：'  # zh only
 _CLOSERS = '”》"\r\n,;（。'  # zh only
-_TEXT_KEYS = frozenset({"title", "name", "text", "reason", "topic", "said", "why", "note"})
+_TEXT_KEYS = frozenset(
+    {"title", "name", "text", "reason", "topic", "said", "why", "note"}
+    | {"lesson", "question", "venue", "terms", "location"}
+)
+
+ARGUMENTS = "arguments"
+"""The message arguments of an entry's summary, which are masked and replaced like a part."""
+REPLACEMENT = "replacement"
+"""The kind of entry that publishes redacted parts again without the passage."""
+COPY = "copy-"
+"""What a replacement puts before the names of those parts."""
 
 Rewrite = Callable[[str, str], str]
 """Takes a column name or JSON key and its text, and returns the new text."""
@@ -75,7 +85,17 @@ def _rewrite_value(key: str, value: Any, rewrite: Rewrite) -> Any:
         return value
     if key.endswith("facts"):
         return rewrite_json(value, rewrite)
-    return rewrite(key, value) if key in _TEXT_KEYS or not value.isascii() else value
+    return rewrite(key, value) if is_prose(key, value) else value
+
+
+def is_prose(key: str, value: str) -> bool:
+    """Return whether a string in JSON may be typed text, rather than a code, state, figure or date."""
+    return key in _TEXT_KEYS or not value.isascii()
+
+
+def strip_final_stop(text: str) -> str:
+    """Return a text as a sentence quotes it."""
+    return text.rstrip("。.;；，, ") or text  # zh only
 
 
 def iter_part_owners(facts: Any, owner: str) -> Iterator[tuple[str, str]]:

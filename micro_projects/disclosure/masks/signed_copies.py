@@ -10,7 +10,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.masks import queries, signed_parts
+from micro_projects.disclosure.masks import deadlines, queries, signed_parts
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import actions as redaction_actions
@@ -42,12 +42,12 @@ def load_mask(cause: str) -> tuple[Mask, Place]:
 def request_redaction(by: Actor, cause: str, ground: str, now: datetime) -> None:
     """Request the redaction of what `by` has just hidden on `ground`, or else make that an officer's task."""
     entries = signed_parts.find_signed_copies(cause)
-    waiting = [redaction_queries.waiting(entry.log_id, entry.index) for entry in entries]
+    waiting = redaction_queries.list_waiting(entries)
     if all(redaction and redaction.cause == cause for redaction in waiting):
         return
     mask, place = load_mask(cause)
     was_pending = mask.pending_ground
-    mask.pending_ground = ground
+    deadlines.open_request(mask, ground, now)
     if ground in LEGAL_BASES and may(by, "redaction.request", place.id, place.path) and not all(waiting):
         file_requests(by, cause, *LEGAL_BASES[ground], now)
     if mask.pending_ground and not was_pending:
@@ -68,7 +68,7 @@ def file_requests(by: Actor, cause: str, ground: str, reference: str, now: datet
     parts = signed_parts.find_signed_copies(cause)
     requests = redaction_actions.request_together(by, parts, cause, ground, reference, now)
     require(requests, ASKED_ALREADY)
-    waiting = (redaction_queries.waiting(entry.log_id, entry.index) for entry in parts)
+    waiting = redaction_queries.list_waiting(parts)
     if all(redaction and redaction.cause == cause for redaction in waiting):
         mask.pending_ground = None
     return requests[0]

@@ -81,7 +81,7 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
 def _get_summary_text(parts: dict[str, ContentPart]) -> str | None:
     """Return a log entry's summary text from its content parts, or None if it is redacted."""
     part = parts.get("text")
-    return part.body.decode() if part is not None and part.body is not None else None
+    return part.shown_body.decode() if part is not None and part.shown_body is not None else None
 
 
 def _flatten_facts(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:

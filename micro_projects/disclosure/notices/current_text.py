@@ -24,7 +24,7 @@ def read_notice(
     if notice.corrected_at is None:
         return summary, facts
     values = correction_queries.load_new_values(notice.code, KIND)
-    if entry.sentence_facts:  # otherwise it is redacted
+    if entry.shown_facts:  # otherwise it is redacted
         summary = values.get(correction_rules.SUMMARY, summary)
     return summary, correction_rules.patch_facts(facts, values)
 

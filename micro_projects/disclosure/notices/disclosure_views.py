@@ -17,7 +17,7 @@ from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.disclosure.redactions import views as redaction_views
 from micro_projects.disclosure.signing import queries as signing_queries
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.downloads import save_as
@@ -94,14 +94,16 @@ def batch(log: str, number: int) -> ResponseReturnValue:
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")
 @allow("disclosure.read")
 def part(log: str, index: int, name: str) -> ResponseReturnValue:
-    """Download the exact bytes of one part of a log entry; 404 if it is missing or redacted."""
+    """Download the signed bytes of a part, or with `masked` what pages show; 404 if it is missing or redacted."""
     content_part = page_queries.parts(page_queries.load_entry_page(log, index).entry).get(name)
-    require(content_part is not None and content_part.body is not None, rules.NO_ENTRY)
-    assert content_part is not None and content_part.body is not None
-    response = Response(content_part.body, mimetype=content_part.media)
+    content_part = require_found(content_part, rules.NO_ENTRY)
+    body = require_found(
+        content_part.shown_body if "masked" in request.args else content_part.body, rules.NO_ENTRY
+    )
+    response = Response(body, mimetype=content_part.media)
     save_as(response, f"{log}-{index}-{name}")
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
-    return _add_cors_and_etag(response, entry_json.compute_etag(content_part.body))
+    return _add_cors_and_etag(response, entry_json.compute_etag(body))
 
 
 def _add_cors_and_etag(response: Response, etag: str) -> Response:

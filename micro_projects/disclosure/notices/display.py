@@ -34,9 +34,9 @@ from micro_projects.web.i18n.messages import format_message
 
 def sentence(entry: LogEntry) -> str:
     """Return a log entry's summary in the reader's language, or a placeholder if it is redacted."""
-    if not entry.sentence_facts:
+    if not entry.shown_facts:
         return str(_("（这句话已依法遮盖）"))
-    return format_message(translate_signed(entry.sentence), json.loads(entry.sentence_facts), language())
+    return format_message(translate_signed(entry.sentence), json.loads(entry.shown_facts), language())
 
 
 def format_kind(notice: Notice) -> str:

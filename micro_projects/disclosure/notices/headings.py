@@ -59,11 +59,11 @@ def _name_subject(notice: Notice, entry: LogEntry, links: Mapping[int, SubjectLi
     if notice.kind in _BATCH_SUBJECTS:
         slug = parse_slug(notice.owner_code.rpartition("-")[2])
         return format_period(slug) if slug else notice.owner_code
-    if not entry.sentence_facts:
+    if not entry.shown_facts:
         return notice.owner_code
     if entry.subject_kind == "project" and (project := links.get(entry.subject_id or 0)):
         return project.title
-    title = json.loads(entry.sentence_facts).get("title")
+    title = json.loads(entry.shown_facts).get("title")
     return title if title and isinstance(title, str) else notice.owner_code
 
 

@@ -35,6 +35,7 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.rules import NO_ENTRY, NO_LOG, NO_LOT, NO_NOTICE_FOUND
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.printouts.models import NoticeSheet
+from micro_projects.disclosure.printouts.rules import PRINTED_PARTS, UNKNOWN_SIZE
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
@@ -61,12 +62,13 @@ class NoticePage(NamedTuple):
     """Whether an outage overlapped the notice's period."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:
-        """Return the size in bytes of each printable PDF of the notice, by paper format; sizes are 0 while any of
-        the notice's content parts in `disclosed` is redacted.
+        """Return the size in bytes of each printable PDF of the notice, by paper format.
+
+        It is 0 if its parts in `disclosed` cannot be printed, and `UNKNOWN_SIZE` if the stored PDF was erased.
         """
-        is_unredacted = all(part.body is not None for part in disclosed.values())
+        is_printable = all(part.shown_body for name, part in disclosed.items() if name in PRINTED_PARTS)
         pairs = (pair.split(":") for pair in (self.made or "").split(",") if pair)
-        return {form: int(size) if is_unredacted else 0 for form, size in pairs}
+        return {form: (int(size) or UNKNOWN_SIZE) if is_printable else 0 for form, size in pairs}
 
 
 def load_notice_page(code: str) -> NoticePage:
@@ -112,14 +114,14 @@ def _select_content_parts(log_id: int, index: int) -> Select[ContentPart]:
 def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
     """Return an entry's facts with names and user text filled in from its parts; None if the facts are redacted."""
     part = disclosed.get("facts")
-    if part is None or part.body is None:
+    if part is None or part.shown_body is None:
         return None
     texts = {
-        name: text_part.body.decode() if text_part.body is not None else None
+        name: text_part.shown_body.decode() if text_part.shown_body is not None else None
         for name, text_part in disclosed.items()
         if text_part.media == "text/plain"
     }
-    facts: dict[str, Any] = redactable_parts.put_together(json.loads(part.body), texts)
+    facts: dict[str, Any] = redactable_parts.put_together(json.loads(part.shown_body), texts)
     return facts
 
 

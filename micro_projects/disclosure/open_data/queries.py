@@ -15,15 +15,18 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.disclosure.masks.models import ShownPart
 from micro_projects.disclosure.open_data.tables.input_types import ATTACHED, Disclosure
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, make_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 
 _EXPORTED_PART_PATTERNS = ("text", "facts", "said-%", "person-%", *ATTACHED)
 """LIKE patterns for the parts that open data uses: summary, facts, user text, names and round files."""
 
 
+@unpacks_until("parts")
 class LogVersion(NamedTuple):
     """A version stamp of a cycle's log entries. Equal states produce identical files."""
 
@@ -34,6 +37,8 @@ class LogVersion(NamedTuple):
     logs: int
     parts: int
     """The number of readable parts, which a redaction lowers."""
+    masked: int = 0
+    """The checksum of what is shown instead of masked parts."""
 
 
 def states(
@@ -53,6 +58,7 @@ def states(
             func.max(LogEntry.issued_at),
             func.max(LogEntry.log_id),
             func.count(ContentPart.body) if parts else literal(0),
+            func.coalesce(func.sum(ShownPart.checksum), 0) if parts else literal(0),
         )
         .select_from(LogEntry)
         .join(SubjectRow, _build_subject_join())
@@ -63,6 +69,13 @@ def states(
     if parts:
         query = query.join(
             ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+        ).outerjoin(
+            ShownPart,
+            and_(
+                ShownPart.log_id == ContentPart.log_id,
+                ShownPart.index == ContentPart.index,
+                ShownPart.name == ContentPart.name,
+            ),
         )
     if place_id is not None:
         query = query.where(SubjectRow.place_id == place_id)
@@ -149,8 +162,11 @@ def _select_entries() -> Select[*tuple[Any, ...]]:
 def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> list[Disclosure]:
     """Run a query for log entries and return them with their text and facts loaded, as open data input.
 
-    `upto` maps log codes to sizes; if given, later entries and other logs are left out.
+    `upto` maps log codes to sizes; if given, later entries and other logs are left out. That is for
+    a bundle, whose files must follow from the signed bytes. Live files are masked.
     """
+    is_live = upto is None
+    content = func.coalesce(ContentPart.shown_instead, ContentPart.body) if is_live else ContentPart.body
     rows = [
         row
         for row in db.session.execute(query)
@@ -159,23 +175,23 @@ def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] |
     keys = query.with_only_columns(LogEntry.log_id, LogEntry.index).subquery()
     parts: dict[tuple[int, int], dict[str, bytes]] = {}
     parts_query = (
-        select(ContentPart.log_id, ContentPart.index, ContentPart.name, ContentPart.body)
+        select(ContentPart.log_id, ContentPart.index, ContentPart.name, content)
         .join(keys, and_(keys.c.log_id == ContentPart.log_id, keys.c.index == ContentPart.index))
         .where(
             or_(*(ContentPart.name.like(name) for name in _EXPORTED_PART_PATTERNS)),
-            ContentPart.body.is_not(None),
+            content.is_not(None),
         )
     )
     for log_id, index, name, body in db.session.execute(parts_query):
         parts.setdefault((log_id, index), {})[name] = body or b""
     return [
-        _build_disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}))
+        _build_disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}), is_live=is_live)
         for entry, log, kind, code in rows
     ]
 
 
 def _build_disclosure(
-    entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]
+    entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes], *, is_live: bool
 ) -> Disclosure:
     """Build a `Disclosure` from a log entry and its unredacted parts."""
     return Disclosure(
@@ -187,7 +203,9 @@ def _build_disclosure(
         code,
         parts["text"].decode() if "text" in parts else "",
         redactable_parts.whole_facts(parts),
-        json.loads(entry.sentence_facts) if "text" in parts else {},
+        json.loads((entry.shown_facts if is_live else entry.sentence_facts) or "{}")
+        if "text" in parts
+        else {},
         entry.supersedes,
         {name: parts[name] for name in ATTACHED if name in parts},
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from flask_babel import gettext as _
@@ -13,7 +14,7 @@ from micro_projects.cycles.ruleset import display
 from micro_projects.disclosure.corrections.links import describe_history
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.facts import layout as fact_layout
-from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice
 from micro_projects.disclosure.notices import current_text, headings, page_queries
 from micro_projects.disclosure.notices import display as notice_display
 from micro_projects.disclosure.notices.digest import build_digest
@@ -58,7 +59,9 @@ def notice(
         if notice_row.simplified or notice_row.number > 1
         else "",
         lead=summary,
-        note=_build_deadline_notes(notice_row) + (describe_history(notice_row.code) if correction else ""),
+        note=_build_mask_note(parts)
+        + _build_deadline_notes(notice_row)
+        + (describe_history(notice_row.code) if correction else ""),
         **content,
         period=_build_period_data(notice_row) if has_period else None,
         object=template_blocks.objection_instructions(
@@ -106,8 +109,8 @@ def disclosure(leaf: page_queries.EntryPage, head: SignedHead, base_url: str) ->
     return frame(title, leaf.place.name, f"{leaf.log.code} / {leaf.entry.index}") | dict(
         paper="a4",
         lead=notice_display.sentence(leaf.entry),
-        note=str(_("公开时间：%(at)s。", at=moment(leaf.entry.issued_at))),
-        answer=answer.body.decode() if answer is not None and answer.body is not None else "",
+        note=str(_("公开时间：%(at)s。", at=moment(leaf.entry.issued_at))) + _build_mask_note(parts),
+        answer=answer.shown_body.decode() if answer is not None and answer.shown_body is not None else "",
         **_build_print_content(leaf.entry, facts, in_full=True),
         qr=template_blocks.qr(proof),
         evidence=template_blocks.evidence(proof),
@@ -146,6 +149,12 @@ def _build_print_content(entry: LogEntry, facts: dict[str, Any] | None, *, in_fu
         "block": None if content.empty else template_blocks.block(content, hashes=in_full),
         "more": "",
     }
+
+
+def _build_mask_note(parts: Mapping[str, ContentPart]) -> str:
+    if any(part.shown_instead or part.body is None for part in parts.values()):
+        return str(_("部分文字已隐藏或遮盖，以占位文字代替；编号、金额、结果和期限不变。"))
+    return ""
 
 
 def _build_deadline_notes(notice_row: Notice) -> str:

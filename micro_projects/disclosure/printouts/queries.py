@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Exists, Select, case, exists, func, or_, select, true
 
 from micro_projects.community.files.models import PHOTO, File
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.extensions.models import NoticeExtension
 from micro_projects.disclosure.log.models import ContentPart, Log, Notice
 from micro_projects.disclosure.printouts.models import FORMS, NoticeSheet
-from micro_projects.disclosure.printouts.rules import NOT_SIGNED_YET
+from micro_projects.disclosure.printouts.rules import NOT_SIGNED_YET, PRINTED_PARTS, UNKNOWN_SIZE
 from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
@@ -136,10 +136,13 @@ def forms_made(notice_id: int) -> dict[str, int]:
 @built_once
 def _select_pdf_sizes(notice_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for (format, size) of a notice's PDFs, oldest edition first."""
+    is_unprintable = _is_notice_redacted().where(
+        ContentPart.name.in_(PRINTED_PARTS), ContentPart.shown_instead.is_(None)
+    )
     return (
         select(
             NoticeSheet.form,
-            case((_is_notice_redacted(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)),
+            case((is_unprintable, 0), else_=func.coalesce(func.length(NoticeSheet.pdf), UNKNOWN_SIZE)),
         )
         .join(Notice, Notice.id == NoticeSheet.notice_id)
         .where(NoticeSheet.notice_id == notice_id)
@@ -147,17 +150,17 @@ def _select_pdf_sizes(notice_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _is_notice_redacted() -> ColumnElement[bool]:
-    """Return the SQL condition that a part of a `Notice` is redacted."""
+def _is_notice_redacted() -> Exists:
+    """Return the SQL condition that a part of a `Notice` is redacted or masked."""
     return (
         exists()
         .where(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
-        .where(ContentPart.body.is_(None))
+        .where(ContentPart.body.is_(None) | ContentPart.shown_instead.is_not(None))
     )
 
 
 class Sheet(NamedTuple):
-    """A notice PDF and its hash. `pdf` is None while any part of the notice is redacted."""
+    """A notice PDF and its hash. `pdf` is None while any part of the notice is redacted or masked."""
 
     pdf: bytes | None
     sha256: bytes

@@ -23,3 +23,8 @@ WITHHELD = Refusal(
     N_("遮盖的依据和其余内容见公示页；需要纸质件的，请打印公开记录。"),
     410,
 )
+
+PRINTED_PARTS = ("text", "facts")
+"""A notice is printed as long as these parts, or their replacements, can be read."""
+UNKNOWN_SIZE = -1
+"""The size of a PDF that is typeset on request."""

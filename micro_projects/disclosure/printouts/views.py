@@ -56,20 +56,25 @@ def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
     notice = queries.notice(code)
     require(row is not None, rules.NO_SHEET_YET)
     assert row is not None
-    require(row.pdf is not None, rules.WITHHELD)
-    assert row.pdf is not None
+    require(row.pdf is not None or printout_queries.forms_made(notice.id)[form], rules.WITHHELD)
     if notice.corrected_at:
         with acquire_slot():
             return pdf(typeset_corrected(notice, form), name)
+    if row.pdf is not None and not _was_printed_elsewhere(code):
+        return pdf(row.pdf, name, row.sha256)
+    head = printout_queries.first_head(notice.log_id, notice.log_index)
+    with acquire_slot(), force_chinese():
+        return pdf(typeset_notice(page_queries.load_notice_page(code), head, form), name)
+
+
+def _was_printed_elsewhere(code: str) -> bool:
+    """Return whether a demo's sheet links to where its snapshot was made, instead of to this server."""
     settings = current_app.extensions["settings"]
-    if settings.demo:
-        # The demo's sheets were printed where its snapshot was made; their links must lead to this server.
-        posted = page_queries.load_notice_page(code)
-        if posted.log.origin.partition("/")[0] != urlsplit(settings.base_url).netloc:
-            head = printout_queries.first_head(posted.log.id, posted.entry.index)
-            with acquire_slot(), force_chinese():
-                return pdf(typeset_notice(posted, head, form), name)
-    return pdf(row.pdf, name, row.sha256)
+    return bool(
+        settings.demo
+        and page_queries.load_notice_page(code).log.origin.partition("/")[0]
+        != urlsplit(settings.base_url).netloc
+    )
 
 
 @bp.get("/disclosures/<log>/<int:index>.pdf")

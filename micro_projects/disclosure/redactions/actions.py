@@ -21,7 +21,10 @@ from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.masks import actions as mask_actions
+from micro_projects.disclosure.masks import deadlines, shown_parts
 from micro_projects.disclosure.masks import queries as mask_queries
+from micro_projects.disclosure.masks.log_entries import publish_replacements
+from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.printouts import actions as printout_actions
 from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.correction_copies import find_in_corrections
@@ -158,6 +161,7 @@ def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
     announcement = _confirm_request(by, row, log, now)
     for companion in companions:
         _confirm_request(by, companion, db.session.get_one(Log, companion.log_id), now)
+    publish_replacements([row, *companions], now)
     return announcement
 
 
@@ -180,7 +184,7 @@ def _confirm_request(by: Actor, row: Redaction, log: Log, now: datetime) -> LogE
 def hide(row: Redaction) -> None:
     """Move a redaction's parts and salts from the log to the sealed copy, and seal its files.
 
-    The entry's printed notices are no longer served.
+    The entry's stored PDFs are no longer served.
     """
     db.session.flush()
     content = queries.content(row.log_id, row.index)
@@ -197,6 +201,8 @@ def hide(row: Redaction) -> None:
     for file in queries.files(row):
         file_actions.seal(file)
     db.session.flush()
+    if not row.follows_hiding:  # otherwise the masked text is shown until its replacement is published
+        shown_parts.refresh_entries([(row.log_id, row.index)], Sources())
     disclosure_hookspecs.redaction_changed.emit(row.log_id, row.index)
 
 
@@ -335,7 +341,8 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     for file in queries.files(row):
         if file.token not in mask_queries.load_masked_tokens():
             file_actions.unseal(file)
-    db.session.flush()
+    shown_parts.refresh_entries([(row.log_id, row.index)], Sources())
+    deadlines.reopen_requests(row, now)
     disclosure_hookspecs.redaction_changed.emit(row.log_id, row.index)
     message = build_message(UPHELD, code=row.code)
     _disclose_about_redaction(

@@ -18,6 +18,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log.models import Log, LogEntry
+from micro_projects.disclosure.masks.log_entries import publish_replacements
 from micro_projects.disclosure.redactions import actions, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionPart
 from micro_projects.extensions import db
@@ -196,6 +197,7 @@ def reapply(line: Line, now: datetime) -> None:
     )
     actions.hide(row)
     actions.disclose_hidden(row, db.session.get_one(Log, entry.log_id), now)
+    publish_replacements([row], now)
 
 
 def _recreate_redaction(record: Line, entry: LogEntry, now: datetime) -> Redaction:

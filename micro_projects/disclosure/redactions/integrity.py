@@ -9,7 +9,10 @@ from sqlalchemy import and_, exists, or_, select
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks import queries as mask_queries
-from micro_projects.disclosure.masks.models import MaskedText
+from micro_projects.disclosure.masks import shown_parts
+from micro_projects.disclosure.masks.entry_texts import load_texts
+from micro_projects.disclosure.masks.models import MaskedPassage, MaskedText, ShownPart
+from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.redactions.models import Redaction, RedactionPart
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
@@ -82,4 +85,16 @@ def check_masks() -> Iterator[Finding]:
         )
 
 
-CHECKS = (withheld, disclosed, files, check_masks)
+def check_shown_parts() -> Iterator[Finding]:
+    """Yield a finding for each part that is not rendered as its signed text, masks and replacement require."""
+    stored = {
+        (part.log_id, part.index, part.name): part.body for part in db.session.scalars(select(ShownPart))
+    }
+    linked = db.session.execute(select(MaskedPassage.log_id, MaskedPassage.index))
+    keys = {key[:2] for key in stored} | {(log_id, index) for log_id, index in linked}
+    expected = shown_parts.compute_shown(load_texts(keys), Sources()) if keys else {}
+    for _log_id, index, name in sorted({key for key, _body in stored.items() ^ expected.items()}):
+        yield Finding(WITHHELD, f"entry {index}: part {name} is not shown as its masks require")
+
+
+CHECKS = (withheld, disclosed, files, check_masks, check_shown_parts)

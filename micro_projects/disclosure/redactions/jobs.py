@@ -10,6 +10,7 @@ from flask import current_app
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.disclosure.masks.jobs import JOBS as MASK_JOBS
 from micro_projects.disclosure.redactions import actions, external_record, overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
@@ -110,6 +111,7 @@ def note_late(due: Due, now: datetime) -> None:
 
 
 JOBS = (
+    *MASK_JOBS,
     Job(overdue.JOB, late, note_late, among=RedactionAppeal.decided_at.is_(None)),
     Job("redaction.again", find_lost_in_restore, reapply_redaction),
     Job(LENGTHEN, over_but_appealed, lengthen, among=RedactionAppeal.decided_at.is_(None)),

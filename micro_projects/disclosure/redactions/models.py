@@ -69,6 +69,13 @@ class Redaction(HasState, Base):
     """The entry that publishes the parts again without the passage."""
 
     @property
+    def replacement(self) -> tuple[int, int] | None:
+        """The log id and index of that entry."""
+        if self.replacement_log_id is None or self.replacement_index is None:
+            return None
+        return self.replacement_log_id, self.replacement_index
+
+    @property
     def group(self) -> tuple[object, ...]:
         """Equal for redactions that are confirmed, appealed and decided together."""
         return self.cause or self.code, self.requested_by, self.confirmed_by, self.confirmed_at

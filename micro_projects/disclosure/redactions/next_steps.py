@@ -11,6 +11,7 @@ from sqlalchemy import Nullable, Select, select
 
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.masks.deadlines import compute_deadline
 from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
@@ -63,7 +64,13 @@ def _build_step(redaction: Redaction, appeals: Sequence[RedactionAppeal], scope:
             officer for officer in officers if queries.may_confirm(redaction, scope.actors[officer])
         )
         return NextStep(
-            "redaction.confirm", record, CONFIRM, facts=facts, roles=roles - {redaction.office}, people=people
+            "redaction.confirm",
+            record,
+            CONFIRM,
+            facts=facts,
+            roles=roles - {redaction.office},
+            people=people,
+            due=compute_deadline(redaction.requested_at),
         )
     deadlines = [overdue.due_of(appeal) for appeal in appeals if appeal.decided_at is None]
     if not deadlines:

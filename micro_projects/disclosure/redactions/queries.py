@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -133,6 +133,16 @@ def waiting(log_id: int, index: int) -> Redaction | None:
     return db.session.scalar(query)
 
 
+def list_waiting(entries: Collection[LogEntry]) -> list[Redaction | None]:
+    """Return `waiting` for each entry, in one query."""
+    query = select(Redaction).where(
+        Redaction.state == inline_literal("requested"),
+        Redaction.index.in_([entry.index for entry in entries]),
+    )
+    requests = {(row.log_id, row.index): row for row in db.session.scalars(query)}
+    return [requests.get((entry.log_id, entry.index)) for entry in entries]
+
+
 def list_requested(cause: str) -> Sequence[Redaction]:
     """Return the unconfirmed requests for the copies of one text, oldest first."""
     return db.session.scalars(
@@ -248,7 +258,7 @@ def load_user_texts(log_id: int, index: int) -> tuple[set[int], list[str]]:
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:
     """Return subqueries for the message id and arguments of the project log entry that a notification references.
 
-    Both are NULL while the entry's summary is redacted, or the title in it is masked.
+    Both are NULL while the entry's summary is redacted or masked.
     """
     entry_reference = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
     conditions = (
@@ -259,7 +269,12 @@ def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[
     )
     return [
         select(column)
-        .where(*conditions, entry_reference == facts, LogEntry.sentence_facts != "")
+        .where(
+            *conditions,
+            entry_reference == facts,
+            LogEntry.sentence_facts != "",
+            LogEntry.shown_instead.is_(None),
+        )
         .correlate_except(LogEntry)
         .scalar_subquery()
         for column in (LogEntry.sentence, LogEntry.sentence_facts)

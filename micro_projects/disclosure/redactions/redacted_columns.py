@@ -22,7 +22,9 @@ from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
+from micro_projects.db.expressions import BytePosition
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.masks.models import ShownPart
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.disclosure.redactions.rules import IN_FORCE
@@ -77,8 +79,25 @@ def or_blank(told_: str) -> str:
 
 
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a part is redacted in a subject's entries; `kind` and `part` are prefixes."""
-    return _select_subject_parts(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
+    """Return the SQL condition that a part of a subject's entries is redacted and not replaced.
+
+    `kind` and `part` are prefixes.
+    """
+    return _select_subject_parts(subject_kind, subject_id, kind, part).where(
+        ContentPart.body.is_(None), ~_select_replacement()
+    )
+
+
+def _select_replacement() -> Exists:
+    return (
+        exists()
+        .where(
+            ShownPart.log_id == ContentPart.log_id,
+            ShownPart.index == ContentPart.index,
+            ShownPart.name == ContentPart.name,
+        )
+        .correlate_except(ShownPart)
+    )
 
 
 def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
@@ -126,9 +145,12 @@ def _mask_if_redacted(text: Any, parts: Exists, *conditions: Any) -> ColumnEleme
 
     `own` adds conditions on the redacted part.
     """
+    is_republished = _select_replacement().where(
+        BytePosition(ShownPart.body, _Utf8Bytes(text)) > literal_column("0")
+    )
     is_redacted = and_(
         text != _inline_literal(""),
-        parts.where(ContentPart.body.is_(None), *conditions),
+        parts.where(ContentPart.body.is_(None), *conditions, ~is_republished),
         ~parts.where(ContentPart.body == _Utf8Bytes(text)),
     )
     return case((is_redacted, _inline_literal(WITHHELD)), else_=text)

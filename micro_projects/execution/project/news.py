@@ -31,7 +31,9 @@ def list_news(project: Project) -> list[dict[str, Any]]:
     """Return timeline items for what was last published about a project, newest first."""
     query = (
         select(LogEntry)
-        .options(load_only(LogEntry.issued_at, LogEntry.sentence, LogEntry.sentence_facts))
+        .options(
+            load_only(LogEntry.issued_at, LogEntry.sentence, LogEntry.sentence_facts, LogEntry.shown_instead)
+        )
         .where(LogEntry.subject_kind == Project.KIND, LogEntry.subject_id == project.id)
         .order_by(LogEntry.index.desc())
         .limit(LATEST)

@@ -135,7 +135,7 @@ def _describe_entry(
     for name in ("minutes", "answer", "words", "facts"):
         if name not in parts:
             continue
-        if (body := parts[name].body) is None:
+        if (body := parts[name].shown_body) is None:
             texts.append(_("这部分内容已依法遮盖。"))
         elif name == "minutes":
             texts.append(correct_minutes(body.decode(), entry.about, corrections))

@@ -225,7 +225,7 @@ def why_ended(audit: Audit) -> str:
         None,
     )
     reason = (
-        next((part.body for part in log_queries.parts(entry) if part.name == "reason"), None)
+        next((part.shown_body for part in log_queries.parts(entry) if part.name == "reason"), None)
         if entry
         else None
     )

@@ -26,6 +26,7 @@ KEPT = (
     "project.invite",
     "project.opened",
     "redaction",
+    "replacement",
     "round.",
     "session.",
     "supervision.",

@@ -222,7 +222,7 @@ def attachments(round_: Round) -> Attachments:
 def attached_to(notice: Notice) -> Attachments | None:
     """Return the unredacted result files of an earlier D3 notice for reuse, or None if it had none."""
     parts = [part for part in log_queries.parts(log_queries.entry_of(notice)) if part.name in ATTACHED]
-    unredacted = {part.name: (part.media, part.body) for part in parts if part.body is not None}
+    unredacted = {part.name: (part.media, part.shown_body) for part in parts if part.shown_body is not None}
     return unredacted if parts else None
 
 

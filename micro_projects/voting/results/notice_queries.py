@@ -1,4 +1,4 @@
-"""A round's result notices. A file redacted there is not served anywhere else."""
+"""A round's result notices. A file redacted there without a replacement is not served anywhere else."""
 
 from __future__ import annotations
 
@@ -49,7 +49,9 @@ def _select_result_notices(round_id: int) -> Select[Notice, str | None, Outage |
         select(Notice, Nullable(ContentPart.name), Nullable(Outage))
         .select_from(Notice)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .outerjoin(ContentPart, and_(on_entry, ContentPart.body.is_(None)))
+        .outerjoin(
+            ContentPart, and_(on_entry, ContentPart.body.is_(None), ContentPart.shown_instead.is_(None))
+        )
         .outerjoin(Outage, unaccounted())
         .where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
         .order_by(NoticeSubject.notice_id.desc())

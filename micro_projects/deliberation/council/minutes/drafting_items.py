@@ -145,7 +145,12 @@ def _describe_special_speech(session_state: SessionState, speech: Speech) -> Ite
             reason=_strip_final_punctuation(speech.out_of_order_reason),
         )
     if speech.said:
-        yield build_message(sentence_templates.SAID, name=name, said=_strip_final_punctuation(speech.said))
+        yield build_message(
+            sentence_templates.SAID,
+            name=name,
+            said=_strip_final_punctuation(speech.said),
+            quotes=f"speech {speech.id}",
+        )
     if speech.kind == "point_of_order":
         yield build_message(sentence_templates.POINT_OF_ORDER, name=name)
         facts = {"reason": _strip_final_punctuation(speech.ruling_reason)} if speech.ruling else {}

@@ -332,7 +332,7 @@ WORDS = deliberation.WORDS | {
     "redaction.decline": N_("不同意遮盖"),
     "redaction.destroy": N_("销毁已遮盖的内容"),
     "redaction.extend": N_("顺延申诉期限"),
-    "redaction.escalate": N_("遮盖的申诉逾期"),
+    "redaction.escalate": N_("遮盖事项逾期"),
     "redaction.request": N_("申请遮盖"),
     "redaction.restore": N_("恢复已遮盖的内容"),
     "redaction.reveal": N_("办理人查看已遮盖的内容"),

@@ -32,6 +32,7 @@ from micro_projects.verification.verifying.report import (
 )
 
 AS_TEXT = {"text/plain", "application/json"}
+_MINUTES_COPY = f"copy-{MINUTES}"
 
 
 def content(
@@ -120,6 +121,8 @@ def _store_part(entry: Entry, name: str, body: bytes) -> None:
         entry.said[name] = body.decode("utf-8")
     if entry.subject.startswith("session:") and (name == MINUTES or name.startswith("said-")):
         entry.said[name] = body.decode("utf-8", "replace")
+    if entry.kind == "replacement" and name == _MINUTES_COPY:
+        entry.said[MINUTES] = body.decode("utf-8", "replace")
 
 
 def withheld(case: VerificationRun) -> Iterator[ReportLine]:
@@ -138,6 +141,7 @@ def withheld(case: VerificationRun) -> Iterator[ReportLine]:
             in_force.pop(strict_json.text(entry.facts, "redaction"), None)  # restored on appeal
 
     yield from check_each_entry(case, track_redaction, "redaction", "redaction.")
+    yield from _adopt_replacements(case, in_force)
     redacted = set().union(*in_force.values())
     for log in case.logs.values():
         for index, part, where in log.withheld:
@@ -145,6 +149,25 @@ def withheld(case: VerificationRun) -> Iterator[ReportLine]:
                 yield fault(where, "part_gone", part=part)
             else:
                 yield report_unchecked(where, "part_redacted", part=part)
+
+
+def _adopt_replacements(
+    case: VerificationRun, in_force: dict[str, set[tuple[str, int, str]]]
+) -> Iterator[ReportLine]:
+    """Let later checks read redacted minutes from their replacement, which may itself have been replaced."""
+    pairs: list[tuple[Entry, Entry]] = []
+
+    def collect_entry(entry: Entry) -> Iterator[ReportLine]:
+        for log, index, part in in_force.get(strict_json.text(entry.facts, "redaction"), ()):
+            redacted = case.logs[log].entries.get(index) if log in case.logs else None
+            if redacted and redacted.subject == entry.subject and part in (MINUTES, _MINUTES_COPY):
+                pairs.append((redacted, entry))
+        return iter(())
+
+    yield from check_each_entry(case, collect_entry, "replacement")
+    for redacted, replacement in reversed(pairs):
+        if MINUTES in replacement.said:
+            redacted.said.setdefault(MINUTES, replacement.said[MINUTES])
 
 
 def _check_redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
