@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any
 
 from sqlalchemy import ColumnElement, SQLColumnExpression, false, or_, select
@@ -53,15 +54,14 @@ class EntryTexts:
         Summaries and minutes are composed again from masked values, so their figures and wording cannot be covered.
         """
         masked = {}
+        list_foreign_parts = cache(self.list_foreign_parts)
         for name in quoted.keys() & self.bodies.keys():
             if name == "minutes":
                 masked[name] = disclosure_hookspecs.compose_minutes(self.entry.subject_id or 0)
                 continue
             masked[name] = self.bodies[name]
             for quotation in sorted(quoted[name], key=lambda quotation: -len(quotation.phrase)):
-                masked[name] = quotation.mask_part(
-                    name, masked[name], self.list_foreign_parts(quotation.source)
-                )
+                masked[name] = quotation.mask_part(name, masked[name], list_foreign_parts(quotation.source))
         if rules.ARGUMENTS in masked:
             masked["text"] = format_message(
                 self.first.entry.sentence, json.loads(masked[rules.ARGUMENTS]), "zh"

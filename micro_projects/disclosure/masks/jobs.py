@@ -15,6 +15,7 @@ from micro_projects.disclosure.masks import (
     log_entries,
     redacted_records,
     signed_copies,
+    signed_parts,
 )
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.rules import HIDDEN
@@ -46,6 +47,12 @@ def _upgrade_masks(due: Due, now: datetime) -> None:
         actions.upgrade_mask(mask, now)
         if mask.pending_ground:
             deadlines.open_request(mask, mask.pending_ground, now)
+        elif (
+            mask.placeholder == HIDDEN
+            and (earlier := redaction_queries.list_in_force(mask.cause))
+            and signed_parts.find_signed_copies(mask.cause)
+        ):
+            deadlines.open_request(mask, earlier[0].ground, now)  # for the copies that were overlooked
     causes = [mask.cause for mask in masks if mask.placeholder == HIDDEN]
     sealed = db.session.scalars(
         select(Redaction)

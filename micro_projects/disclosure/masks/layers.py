@@ -9,7 +9,7 @@ from functools import cache
 
 from sqlalchemy import select
 
-from micro_projects.db import user_text
+from micro_projects.db import bulk, user_text
 from micro_projects.disclosure.masks import queries
 from micro_projects.disclosure.masks.cells import Cell, write_cells
 from micro_projects.disclosure.masks.models import Mask, MaskedText
@@ -110,11 +110,16 @@ class Layers:
 
     def _write(self, changed: Sequence[MaskedText]) -> None:
         """Announce each new value to the triggers, on the layer that is being added or removed, and write it."""
+        if not changed:
+            return
         values = {get_cell(layer): self._apply_layers(get_cell(layer), layer.original) for layer in changed}
         for layer in changed:
             layer.next_shown = values[get_cell(layer)]
             layer.is_changing = True
-        db.session.add_all(changed)
+        new = [layer for layer in changed if layer not in db.session]
+        for layer, layer_id in zip(new, bulk.reserve_ids(MaskedText, len(new)), strict=True):
+            layer.id = layer_id  # lets SQLite take them in one statement
+        db.session.add_all(new)
         db.session.flush()
         write_cells(values)
         for layer in changed:

@@ -91,16 +91,14 @@ class Quotation:
             return text
         if rules.strip_final_stop(text) == bare:
             return self.placeholder
-        if (
-            text in self.source.texts or self.phrase not in self.source.texts
-        ):  # its own field, or a passage of it
+        if text in self.source.texts:  # a passage of the record's own field
             return rules.replace_phrases(text, [self.phrase], self.placeholder)
         pattern = f"(?:{re.escape(self.phrase)}|{re.escape(bare)})"
-        if len(bare) < rules.DISTINCT_LENGTH or _FIGURE.search(bare):
+        if len(self.phrase) < rules.DISTINCT_LENGTH or (_FIGURE.search(bare) and re.search(_CODE, text)):
             # It could be the system's own wording, so it counts only where it is set off as a quotation.
             lead = "" if self.source.is_titled else "："  # zh only
             pattern = f"(?<![^“《\n{lead}]){pattern}(?![^”》\n：（。；])"  # zh only
-        if not self.source.is_titled:
+        if not self.source.is_titled and self.phrase in self.source.texts:  # a title may say the same
             pattern += "(?![^《]*》)"  # zh only
         return re.sub(pattern, self._mask_match, text)
 
@@ -110,6 +108,10 @@ class Quotation:
 
     def mask_json(self, stored: str, *, is_foreign: bool = False) -> str:
         """Return JSON without the quotation. Message ids, codes, states, figures and dates are left alone."""
+        if not any(
+            spelling in stored for spelling in rules.list_spellings(rules.strip_final_stop(self.phrase))
+        ):
+            return stored
         try:
             value = json.loads(stored)
         except ValueError:

@@ -39,6 +39,7 @@ class _CacheKey(NamedTuple):
     base: str
     place: str
     state: LogVersion
+    masked: int
 
 
 def file(place: Place, year: Slug, name: str) -> File:
@@ -66,7 +67,7 @@ def sizes(place: Place, year: Slug, state: LogVersion | None = None) -> dict[str
 def _build_cache_key(place: Place, state: LogVersion) -> _CacheKey:
     """Return the cache key for a cycle's data files in this database and state."""
     base: str = current_app.extensions["settings"].base_url
-    return _CacheKey(str(db.engine.url), base, place.code, state)
+    return _CacheKey(str(db.engine.url), base, place.code, state, state.masked)
 
 
 class _UnkeyedPlace(NamedTuple):

@@ -7,7 +7,7 @@ hashes, are treated alike, except that a project's files stay sealed for auditor
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 
 from sqlalchemy import update
@@ -27,7 +27,10 @@ from micro_projects.disclosure.masks.log_entries import publish_replacements
 from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.printouts import actions as printout_actions
 from micro_projects.disclosure.redactions import overdue, queries, rules
-from micro_projects.disclosure.redactions.correction_copies import find_in_corrections
+from micro_projects.disclosure.redactions.correction_copies import (
+    find_in_corrections,
+    load_corrected_subjects,
+)
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -55,7 +58,7 @@ def request(
     Nothing is hidden or published yet. Raises `Refused` if the request is incomplete, a part is missing or cannot
     be redacted, or another request is pending. Copies of the parts in published corrections are requested with it.
     """
-    row = _store_request(by, entry, log, names, ground, reference, now)
+    (row,) = _store_requests(by, {entry: names}, ground, reference, now)
     if ground != "court":
         disclosure_hookspecs.require_impartial_confirmer(entry, row.files.split(), row.office, now)
     if request_together(
@@ -73,67 +76,68 @@ def request_together(
     Entries that already have a pending request are left out.
     """
     wanted = dict(parts)
+    corrected = load_corrected_subjects({entry.place_id for entry in parts})
     for entry, names in parts.items():
-        for correction, repeated in find_in_corrections(entry, names).items():
-            wanted[correction] = wanted.get(correction, set()) | repeated
-    rows = [
-        _store_request(
-            by, entry, db.session.get_one(Log, entry.log_id), [*wanted[entry]], ground, reference, now
+        if entry.subject_id in corrected or any(name.startswith("said-") for name in names):
+            for correction, repeated in find_in_corrections(entry, names).items():
+                wanted[correction] = wanted.get(correction, set()) | repeated
+    entries = sorted(wanted, key=lambda entry: (entry.log_id, entry.index))
+    waiting = queries.list_waiting(entries)
+    free = {entry: wanted[entry] for entry, pending in zip(entries, waiting, strict=True) if pending is None}
+    return _store_requests(by, free, ground, reference, now, cause=cause)
+
+
+def _store_requests(
+    by: Actor,
+    wanted: Mapping[LogEntry, Collection[str]],
+    ground: str,
+    reference: str,
+    now: datetime,
+    *,
+    cause: str | None = None,
+) -> list[Redaction]:
+    readable = queries.load_readable_parts(wanted)
+    codes = queries.load_next_codes(wanted)
+    requests: dict[Redaction, list[str]] = {}
+    for (entry, names), pending in zip(wanted.items(), queries.list_waiting(wanted), strict=True):
+        permit(by, "redaction.request", entry.place_id, entry.path)
+        require(rules.may_be_withheld(entry.kind), rules.NOT_THIS)
+        require(ground in rules.GROUNDS, rules.NO_GROUND)
+        require(reference.strip(), rules.NO_REFERENCE)
+        require(names, rules.NO_PARTS)
+        require(pending is None, rules.ASKED_ALREADY)
+        parts = sorted({name for name in names if not name.startswith(rules.FILE)})
+        require(all((entry.log_id, entry.index, name) in readable for name in parts), rules.NOT_THERE)
+        if tokens := rules.tokens(names):
+            require(
+                {file.token for file in queries.redactable_files(entry, tokens)} >= set(tokens),
+                rules.NOT_THERE,
+            )
+        row = Redaction(
+            code=codes[entry],
+            log_id=entry.log_id,
+            index=entry.index,
+            place_id=entry.place_id,
+            path=entry.path,
+            ground=ground,
+            reference=reference.strip(),
+            office=rules.office(queries.offices_of(by, entry.path)),
+            requested_by=by.id,
+            requested_at=now,
+            files=" ".join(tokens),
+            cause=cause,
+            state=rules.MACHINE.start,
+            state_since=now,
         )
-        for entry in sorted(wanted, key=lambda entry: (entry.log_id, entry.index))
-        if queries.waiting(entry.log_id, entry.index) is None
-    ]
-    for row in rows:
-        row.cause = cause
-    return rows
-
-
-def _store_request(
-    by: Actor, entry: LogEntry, log: Log, names: Sequence[str], ground: str, reference: str, now: datetime
-) -> Redaction:
-    permit(by, "redaction.request", entry.place_id, entry.path)
-    require(rules.may_be_withheld(entry.kind), rules.NOT_THIS)
-    require(ground in rules.GROUNDS, rules.NO_GROUND)
-    require(reference.strip(), rules.NO_REFERENCE)
-    require(names, rules.NO_PARTS)
-    require(queries.waiting(entry.log_id, entry.index) is None, rules.ASKED_ALREADY)
-    content = queries.content(entry.log_id, entry.index)
-    tokens = rules.tokens(names)
-    parts = sorted({requested for requested in names if not requested.startswith(rules.FILE)})
-    require(
-        all(requested in content and content[requested].body is not None for requested in parts),
-        rules.NOT_THERE,
-    )
-    require({file.token for file in queries.redactable_files(entry, tokens)} >= set(tokens), rules.NOT_THERE)
-    row = Redaction(
-        code=f"{log.code}-{entry.index}-R{queries.next_number(entry.log_id, entry.index)}",
-        log_id=entry.log_id,
-        index=entry.index,
-        place_id=entry.place_id,
-        path=entry.path,
-        ground=ground,
-        reference=reference.strip(),
-        office=rules.office(queries.offices_of(by, entry.path)),
-        requested_by=by.id,
-        requested_at=now,
-        confirmed_office=None,
-        confirmed_by=None,
-        confirmed_at=None,
-        appeal_until=None,
-        due_at=None,
-        again_at=None,
-        files=" ".join(tokens),
-        state=rules.MACHINE.start,
-        state_since=now,
-    )
-    db.session.add(row)
+        requests[row] = parts
+    db.session.add_all(requests)
     db.session.flush()
-    for name in parts:
-        db.session.add(build_redaction_part(row, name))
-    audit_trail.write_audit_entry(
-        by, "redaction.request", _get_audit_subject(row), now, code=row.code, parts=parts
-    )
-    return row
+    for row, parts in requests.items():
+        db.session.add_all(build_redaction_part(row, name) for name in parts)
+        audit_trail.write_audit_entry(
+            by, "redaction.request", _get_audit_subject(row), now, code=row.code, parts=parts
+        )
+    return list(requests)
 
 
 def build_redaction_part(row: Redaction, name: str) -> RedactionPart:

@@ -14,6 +14,15 @@ from micro_projects.disclosure.redactions import queries
 from micro_projects.extensions import db
 
 
+def load_corrected_subjects(place_ids: Collection[int]) -> set[int | None]:
+    """Return the ids of the subjects that have corrections in these areas."""
+    return set(
+        db.session.scalars(
+            select(LogEntry.subject_id).where(LogEntry.kind == ENTRY_KIND, LogEntry.place_id.in_(place_ids))
+        )
+    )
+
+
 def find_in_corrections(entry: LogEntry, names: Collection[str]) -> dict[LogEntry, set[str]]:
     """Return the parts of other corrections that repeat these parts of an entry.
 

@@ -16,6 +16,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
+from micro_projects.disclosure.masks.entry_texts import match_entries
 from micro_projects.disclosure.masks.queries import is_title_masked_since
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.disclosure.redactions.rules import (
@@ -177,6 +178,30 @@ def next_number(log_id: int, index: int) -> int:
     """Return the sequence number for an entry's next redaction, starting at 1. A restore can leave gaps."""
     query = select(Redaction.code).where(Redaction.log_id == log_id, Redaction.index == index)
     return max((int(code.rpartition("-R")[2]) for code in db.session.scalars(query)), default=0) + 1
+
+
+def load_next_codes(entries: Collection[LogEntry]) -> dict[LogEntry, str]:
+    """Return the code of each entry's next redaction."""
+    keys = {entry: (entry.log_id, entry.index) for entry in entries}
+    logs = {log.id: log.code for log in db.session.scalars(select(Log))}
+    used = set(
+        db.session.scalars(
+            select(Redaction.index).where(match_entries(Redaction.log_id, Redaction.index, keys.values()))
+        )
+    )
+    return {
+        entry: f"{logs[log_id]}-{index}-R{next_number(log_id, index) if index in used else 1}"
+        for entry, (log_id, index) in keys.items()
+    }
+
+
+def load_readable_parts(entries: Collection[LogEntry]) -> set[tuple[int, int, str]]:
+    """Return (log id, index, name) for the parts of these entries that are not redacted."""
+    keys = [(entry.log_id, entry.index) for entry in entries]
+    query = select(ContentPart.log_id, ContentPart.index, ContentPart.name).where(
+        match_entries(ContentPart.log_id, ContentPart.index, keys), ContentPart.body.is_not(None)
+    )
+    return {(log_id, index, name) for log_id, index, name in db.session.execute(query)}
 
 
 class RedactedPart(NamedTuple):

@@ -10,7 +10,10 @@ from builders.corrections import CorrectionForms
 from builders.markers import find_stored
 from builders.simplified import TEA, Batch
 from builders.visitors import Visits
+from micro_projects.community.inbox.models import Notification
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.council.speeches import actions as speech_actions
+from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.disclosure.masks import actions, queries, signed_copies
@@ -234,3 +237,52 @@ def test_redaction_is_destroyed_once_the_hiding_is_final(batch, proposal, pages)
     pages.sends("moderator", f"{review}/decide", outcome="hide", ground="insult", reason="确是辱骂。")
     batch.pass_days(35)
     assert set(db.session.scalars(select(Redaction.state))) == {"destroyed"}
+
+
+def test_missed_deadlines_alert_both_offices_and_redact_nothing(inside, clock, batch, proposal):
+    def count_alerts():
+        alerts = db.session.query(Notification).filter(Notification.msgid.contains("超过办理期限"))
+        return alerts.filter_by(person_id=batch.as_("district").id).count()
+
+    hide(batch, proposal)
+    batch.pass_days(1)
+    assert count_alerts() == 0
+    batch.pass_days(9)
+    assert (count_alerts(), db.session.query(Redaction).count()) == (1, 0)
+    Visits(inside, clock).sends("officer", "/redactions/copies/review", **BASIS)
+    batch.pass_days(10)
+    assert count_alerts() == 2
+    assert set(db.session.scalars(select(Redaction.state))) == {"requested"}
+
+
+@pytest.mark.each_database
+def test_hidden_speech_leaves_the_minutes_and_the_same_words_of_another_stay(inside, clock, batch, tmp_path):
+    council = batch.council
+    council.convene("楼道照明")
+    council.open(14)
+    council.open_item(1)
+    for number in (1, 2):
+        member = council.member(number)
+        chair = council.moderator
+        session = council.session
+        with begin_write() as now:
+            speech_actions.ask(member, session, member.id, "speech", now)
+            speech = db.session.scalar(select(Speech).filter_by(person_id=member.id))
+            speech_actions.give(chair, session, speech, "", now)
+            speech_actions.write_down(chair, session, speech, "三栋的王某是个无赖。", now)
+            speech_actions.end(chair, session, speech, now)
+    council.put_off(1)
+    council.close()
+    council.draw()
+    council.sign()
+    pages = Visits(inside, clock)
+    minutes = f"/sessions/{session.code}/minutes"
+    pages.sends("officer", f"/words/speech.{speech.id}/hide", ground="insult", reason="辱骂邻居。")
+    assert pages.sees("", minutes).count("王某") == 1
+    db.session.rollback()
+    pages.sends("district", f"/redactions/{db.session.scalar(select(Redaction.code))}/confirm")
+    assert pages.sees("", minutes).count("王某") == 1
+    db.session.rollback()
+    replacement = db.session.scalar(select(ContentPart.body).filter_by(name="copy-minutes")).decode()
+    assert (replacement.count("王某"), replacement.count(REDACTED)) == (1, 1)
+    CorrectionForms(batch).assert_sound(tmp_path)
