@@ -23,6 +23,7 @@ from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.disclosure.masks import deadlines, shown_parts
 from micro_projects.disclosure.masks import queries as mask_queries
+from micro_projects.disclosure.masks.entry_texts import load_texts
 from micro_projects.disclosure.masks.log_entries import publish_replacements
 from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.printouts import actions as printout_actions
@@ -60,7 +61,9 @@ def request(
     """
     (row,) = _store_requests(by, {entry: names}, ground, reference, now)
     if ground != "court":
-        disclosure_hookspecs.require_impartial_confirmer(entry, row.files.split(), row.office, now)
+        key = (entry.log_id, entry.index)
+        first = load_texts([key])[key].first.entry  # a replacement is protected like what it replaces
+        disclosure_hookspecs.require_impartial_confirmer(first, row.files.split(), row.office, now)
     if request_together(
         by, find_in_corrections(entry, names), cause=row.code, ground=ground, reference=reference, now=now
     ):

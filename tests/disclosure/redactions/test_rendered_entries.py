@@ -9,16 +9,15 @@ from sqlalchemy import select, update
 from builders.markers import extract_text, find_stored
 from micro_projects.community.people import queries as people_queries
 from micro_projects.db.engine import create_engine
-from micro_projects.deliberation.moderation import review_actions
+from micro_projects.deliberation.moderation import post_queries, review_actions
 from micro_projects.demo import snapshot
-from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.log.models import ContentPart, Log
 from micro_projects.disclosure.masks import actions, queries
 from micro_projects.disclosure.masks.models import Mask, ShownPart
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import integrity
 from micro_projects.disclosure.redactions import queries as redaction_queries
-from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.execution.activities.models import Activity
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -36,6 +35,7 @@ RELEASED = Path(__file__).parents[2] / "migrations" / "fifth_release.tar.xz"
 RAMP, OTHER, ALARM = 5, 6, 7
 """Proposals of 2025. The ramp and the alarm became projects."""
 HIDDEN_BEFORE = 70
+REDACTED_BEFORE = 34
 
 
 @pytest.fixture
@@ -75,7 +75,11 @@ def read_title(proposal_id):
 def hide(proposal_id):
     with begin_write() as now:
         return review_actions.hide_at_once(
-            load_actor("officer", now), ("proposal", proposal_id), "personal", "写了住址。", now
+            load_actor("officer", now),
+            post_queries.get_post("proposal", proposal_id).key,
+            "personal",
+            "写了住址。",
+            now,
         ).token
 
 
@@ -147,8 +151,13 @@ def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(read
 
 def test_earlier_masks_and_other_posts_reach_what_is_rendered_from_the_log(read):
     title = read_title(HIDDEN_BEFORE)
-    assert title not in read("/notices/FT-LH-2026B3-D1")
-    assert db.session.query(Redaction).filter(Redaction.replacement_index.is_not(None)).count()
+    assert title not in read("/proposals/FT-LH-2026B3-001")
+    assert read_title(REDACTED_BEFORE) not in read("/notices/FT-LH-2026-D1.pdf")
+    sealed, replaced = (
+        db.session.query(ContentPart).filter_by(**values).count()
+        for values in ({"name": "minutes", "body": None}, {"name": "copy-minutes"})
+    )
+    assert replaced == sealed > 0
     activity = db.session.scalar(select(Activity).order_by(Activity.id.desc()))
     finding = db.session.scalar(select(Finding).filter_by(about_kind="project"))
     words = finding.text.replace(" ", "")
@@ -158,7 +167,7 @@ def test_earlier_masks_and_other_posts_reach_what_is_rendered_from_the_log(read)
         actions.lift(db.session.scalar(select(Mask.cause).filter_by(row_key=str(HIDDEN_BEFORE))))
         for row in (activity, finding):
             actions.hide(row.__tablename__, row, row.place_id, now)
-    assert title in read("/notices/FT-LH-2026B3-D1")
+    assert title in read("/proposals/FT-LH-2026B3-001")
     assert read(calendar).count(f"LOCATION:{HIDDEN}") == 1
     assert words not in read(f"/projects/{finding.about_code}/dossier.pdf")
     with begin_write():
