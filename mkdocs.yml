@@ -42,6 +42,7 @@ nav:
           - procedure/money.md
           - procedure/supervision.md
           - procedure/notices.md
+          - procedure/departures.md
           - procedure/corrections.md
           - procedure/moderation.md
           - procedure/neighbourhood.md
@@ -71,6 +72,7 @@ nav:
           - procedure/money.zh-CN.md
           - procedure/supervision.zh-CN.md
           - procedure/notices.zh-CN.md
+          - procedure/departures.zh-CN.md
           - procedure/corrections.zh-CN.md
           - procedure/moderation.zh-CN.md
           - procedure/neighbourhood.zh-CN.md

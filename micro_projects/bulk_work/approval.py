@@ -76,7 +76,11 @@ class ApprovalTable(ProposalTable):
 
     def get_warning(self, proposal: Proposal) -> str:
         """Point out a notice that still holds the proposal."""
-        return "" if proposal.id in self.cleared else str(_("决议公示还没有结束，或者有异议没有办完。"))
+        return (
+            ""
+            if proposal.id in self.cleared
+            else str(_("决议公示还没有结束，或者异议、会议记录核查尚未办结。"))
+        )
 
     def get_amount(self, proposal: Proposal) -> Money:
         """Return the assessed price, which approval commits."""

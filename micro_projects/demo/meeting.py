@@ -182,11 +182,13 @@ def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
 
 
 def sign(stage: Stage, code: str, dice: str) -> None:
-    """Demo step: draw two signers with the number `dice` and have them and the moderator sign the minutes."""
+    """Demo step: have the minutes signed. Rules without a rotation draw the signers with the number `dice`."""
     minutes = f"/sessions/{code}/minutes"
-    stage.by("moderator").submit(minutes, f"/sessions/{code}/lot")
+    draw_url = first(stage.by("moderator").get(minutes), f"/sessions/{code}/lot", "")
+    if draw_url:
+        stage.by("moderator").submit(minutes, draw_url)
     stage.clock.forward(timedelta(minutes=6))
-    for login in ("moderator", "affairs"):
+    for login in ("moderator", "affairs") if draw_url else ():
         stage.by(login).submit(minutes, f"/sessions/{code}/lot-number", number=dice)
     stage.by("moderator").submit(minutes, f"/sessions/{code}/sign")
     signatures = 1

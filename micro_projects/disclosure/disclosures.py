@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.disclosure.boards import rules as board_rules
+from micro_projects.disclosure.departures import rules as departure_rules
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.redactions import rules as redaction_rules
@@ -126,6 +127,12 @@ KINDS = (
         "correction.request",
     ),
     DisclosureKind(
+        "departure",
+        N_("与计划不符事项"),
+        N_("会议或开支与计划不符、按规则仍可登记时，公开实际情况、原因和说明人。"),
+        "session.confirm_record",
+    ),
+    DisclosureKind(
         "redaction",
         N_("遮盖"),
         N_("遮盖公开内容的某些部分时公开：哪一条、哪些部分、依据、哪两个部门；不重复被遮盖的内容。"),
@@ -218,6 +225,7 @@ CODES = {
         "year_account": N_("全年决算"),
     },
     "cause": {"all": N_("整个系统停了"), "pages": N_("网页打不开")},
+    "departure": departure_rules.KINDS,
     "damage": board_rules.WHAT,
     "extended_for": {
         "calendar": N_("工作日改为放假"),

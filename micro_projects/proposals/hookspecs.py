@@ -58,6 +58,11 @@ def select_office_deadline(
 
 
 @Hook
+def select_dispute_ends() -> Select[datetime | None]:
+    """Return a subquery for when each dispute of a meeting stopped holding a `Proposal`; NULL while it does."""
+
+
+@Hook
 def select_round_simplified(round_id: SQLColumnExpression[int], /) -> SQLColumnExpression[bool]:
     """Return the SQL expression for whether a voting round belongs to the simplified procedure."""
 

@@ -280,6 +280,8 @@ def _iter_approval_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -
             N_("到期没有提请复议的，不予审定的决定生效"),
             not_before=_find_referral_deadline(scope, row, batch),
         )
+    elif row.is_vote_disputed:
+        yield wait(N_("等会议记录核查完毕或重新表决"))
     elif proposal.state != "on_ballot":
         assign = partial(
             assign_step,

@@ -23,6 +23,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import select_full_notice_times
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -48,12 +49,18 @@ def _select_notice_posted(proposal_id: int, *, kind: str) -> Select[bool]:
     return select(has_full_notice(kind)).select_from(Proposal).filter_by(id=proposal_id)
 
 
+def is_vote_disputed() -> ColumnElement[bool]:
+    """Return the SQL condition that a member's dispute of a meeting holds a `Proposal`'s approval."""
+    disputes = proposal_hookspecs.select_dispute_ends()
+    return disputes.where(disputes.selected_columns[0].is_(None)).exists()
+
+
 def select_result_release_time() -> ScalarSelect[datetime | None]:
     """Build a subquery for when the result notice (D3) ended for a `Proposal`, which starts the approval deadline
     (P14); NULL until then.
 
     A late-found objection to any of its three notices blocks it again and restarts the deadline, unless that was
-    already published as overdue.
+    already published as overdue. A dispute of its meeting also blocks and restarts it.
     """
     objected = get_alias(Notice, "objected D3")
     listed = get_alias(NoticeSubject, "objected D3")
@@ -72,8 +79,11 @@ def select_result_release_time() -> ScalarSelect[datetime | None]:
     )
     last = objections.where(~late_before.correlate(Proposal, Objection))
     ended = last.order_by(Objection.state_since.desc()).limit(1).scalar_subquery()
+    disputes = proposal_hookspecs.select_dispute_ends()
+    examined = disputes.order_by(disputes.selected_columns[0].desc()).limit(1).scalar_subquery()
     since = case(
-        (objections.where(Objection.state.in_(OPEN_STATES)).exists(), null()),
+        (objections.where(Objection.state.in_(OPEN_STATES)).exists() | is_vote_disputed(), null()),
+        ((examined > NoticeSubject.released_at) & (examined >= func.coalesce(ended, examined)), examined),
         (ended > NoticeSubject.released_at, ended),
         else_=NoticeSubject.released_at,
     )

@@ -25,6 +25,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals import due_queries, notice_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions.rules import ConditionStatus
@@ -44,6 +45,7 @@ OPEN_STATES = ("pooled", "screened_out", *rules.BEFORE_BALLOT, *rules.UNFINISHED
 UNTITLED = N_("未命名")
 
 
+@unpacks_until("is_referral_declined")
 class PendingProposal(NamedTuple):
     """An open proposal, with what decides its next step."""
 
@@ -64,6 +66,7 @@ class PendingProposal(NamedTuple):
     has_missed_vote: bool
     lacks_money: bool
     is_referral_declined: bool
+    is_vote_disputed: bool = False
 
     def link_to(self, endpoint: str) -> Link:
         """Return a link to one of the proposal's pages."""
@@ -177,6 +180,7 @@ def _select_proposals(place_ids: Sequence[int], author_id: int, *, by_author: bo
             ),
             case((Proposal.state == "deferred", deferral_queries.lacks_money())),
             case((Proposal.state == "refused", declined)),
+            case((Proposal.state.in_(("selected", "reconsidering")), notice_queries.is_vote_disputed())),
         )
         .join_from(Proposal, SubjectRow, SubjectRow.id == Proposal.id)
         .join(

@@ -206,6 +206,9 @@ class YearSections:
     def _add_exceptions(self, draft: Draft) -> None:
         rows = list_exceptions(self._compliance)
         draft.add_table([_("事项"), _("环节"), _("例外情况")], rows, widths=(5, 2, 5))
+        if departures := self._compliance.departures:
+            rows = [[departure.summary, departure.reason] for departure in departures]
+            draft.add_table([_("与计划不符事项"), _("原因")], rows, widths=(7, 5))
 
 
 class FindingSections:

@@ -49,7 +49,9 @@ def export_compliance(place: str, year: int) -> Response:
 
     def write_report() -> bytes:
         report = load_report(scope, now())
-        return write_workbook(build_sheets(scope, report.rows, base_url, now(), report.others))
+        return write_workbook(
+            build_sheets(scope, report.rows, base_url, now(), report.others, report.departures)
+        )
 
     return send_export(f"{place}-{year}-disclosures.xlsx", write_report)
 

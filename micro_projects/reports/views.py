@@ -113,6 +113,7 @@ def show_compliance(place: str, year: int) -> str:
         scope,
         projects=_paginate(report.rows, "projects", scope, {}),
         others=_paginate(report.others, "others", scope, {}),
+        departures=_paginate(report.departures, "departures", scope, {}),
         summary=summarise(report),
         computed_at=computed_at,
         notice_kinds=NOTICE_KINDS,

@@ -255,7 +255,10 @@ class Council:
             return actions.close(self.moderator, self.session, now)
 
     def draw(self, number: str = "352164") -> None:
-        """Draw the signers of the minutes, with two people entering the dice roll."""
+        """Draw the signers of the minutes, with two people entering the dice roll, unless they rotate."""
+        if queries.is_streamlined(self.session):
+            self.clock.forward(timedelta(minutes=6))
+            return
         with begin_write() as now:
             minutes_actions.announce_signer_draw(self.moderator, self.session, "", None, now)
         self.clock.forward(timedelta(minutes=6))

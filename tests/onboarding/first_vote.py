@@ -128,11 +128,8 @@ class Town:
         self.sign(f"{base}/minutes")
 
     def sign(self, minutes: str) -> None:
-        """Two signers are drawn with dice; with the moderator they sign."""
-        self.people["moderator"].submit(minutes, "/lot")
+        """The moderator and the two members whose turn it is sign."""
         self.clock.forward(timedelta(minutes=6))
-        for login in ("moderator", "affairs"):
-            self.people[login].submit(minutes, "/lot-number", number="352614")
         for login in ("moderator", *(f"member{n}" for n in range(1, 10))):
             page = self.people[login].get(minutes)
             if page.form("/sign"):

@@ -24,8 +24,8 @@ KINDS = (
     ),
     DisclosureKind(
         "session.disputed",
-        N_("有到会成员提出记录不实"),
-        N_("列为到会的成员提出纸面记录不实时公开，不写是谁。"),
+        N_("有成员提出记录不实"),
+        N_("成员提出纸面记录不实时公开，不写是谁。"),
         "session.dispute_record",
     ),
     DisclosureKind(

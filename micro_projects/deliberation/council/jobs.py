@@ -6,11 +6,16 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from micro_projects.community.people.leave.duty_roster import load_roster
+from micro_projects.deliberation.council.convening.agenda_additions import items_of
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.paper_records.rules import TIME_TO_RECORD
+from micro_projects.deliberation.council.paper_records.timing_queries import (
+    find_recordable_time,
+    load_readiness,
+)
 from micro_projects.deliberation.council.petitions import actions as petition_actions
 from micro_projects.deliberation.council.petitions.models import Petition
 from micro_projects.deliberation.council.seats import jobs as seat_jobs
@@ -35,8 +40,11 @@ def _find_deadline(session: CouncilSession) -> datetime:
     """Return when the scheduler ends an unfinished session."""
     if session.opened_at is not None:
         return session.opened_at + rules.FORGOTTEN
-    record = find_record(session.id)
-    return (record.entered_at if record else session.starts_at) + TIME_TO_RECORD
+    if record := find_record(session.id):
+        return max(record.entered_at, session.starts_at) + TIME_TO_RECORD
+    return (
+        find_recordable_time(session.starts_at, load_readiness(items_of(session)).values()) + TIME_TO_RECORD
+    )
 
 
 def adjourn(due: Due, now: datetime) -> None:

@@ -18,6 +18,10 @@ from micro_projects.community.people import office_queries
 from micro_projects.community.people.rules import NEW_PASSWORD_WAIT, THEIRS_AFTER
 from micro_projects.deliberation.council.convening.next_steps import list_convening_steps
 from micro_projects.deliberation.council.paper_records.rules import RECORDABLE, TIME_TO_RECORD
+from micro_projects.deliberation.council.paper_records.timing_queries import (
+    find_recordable_time,
+    load_readiness,
+)
 from micro_projects.deliberation.council.recusals.actions import find_interests_across
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import rules
@@ -68,7 +72,7 @@ def list_session_steps(scope: Scope) -> list[NextStep]:
         is_past = scope.now.astimezone(ZONE).date() > session.starts_at.astimezone(ZONE).date()
         if session.state == "open" or (session.state in RECORDABLE and not (is_past or row.paper)):
             steps += _iter_meeting_steps(scope, session, record)
-        if session.state in RECORDABLE and scope.now >= session.starts_at:
+        if session.state in RECORDABLE and (row.paper or scope.now >= session.starts_at):
             steps.append(_build_paper_step(scope, row, record))
         if session.state == "minutes_drafted":
             steps += _list_minutes_steps(scope, session, record)
@@ -118,7 +122,8 @@ def _build_paper_step(scope: Scope, row: OpenSession, record: OpenRecord) -> Nex
     """Return the entering, correcting or confirming of a paper record."""
     paper = row.paper
     args = record.page.args
-    due = (paper.entered_at if paper else row.session.starts_at) + TIME_TO_RECORD
+    since = paper.entered_at if paper else scope.load_once(_load_recordable_times)[row.session.id]
+    due = max(since, row.session.starts_at) + TIME_TO_RECORD
     enter = partial(
         assign_step,
         scope,
@@ -128,6 +133,8 @@ def _build_paper_step(scope: Scope, row: OpenSession, record: OpenRecord) -> Nex
         page=Link("council.enter_record", args),
         due=due,
     )
+    if since > scope.now:
+        return enter(N_("公示生效后补录纸面记录"), not_before=since)
     if paper is None or paper.reviewed_by is not None:
         return enter(CORRECT_RECORD if paper else ENTER_RECORD)
     chair = scope.actors.get(paper.entered_by)
@@ -150,6 +157,22 @@ def _build_paper_step(scope: Scope, row: OpenSession, record: OpenRecord) -> Nex
         due=due,
     )
     return _skip_reset_accounts(scope, step)
+
+
+def _load_recordable_times(scope: Scope) -> dict[int, datetime]:
+    """Return from when each past meeting without a record can get one, by session id."""
+    rows = [
+        row
+        for row in scope.load_once(load_sessions)
+        if row.session.state in RECORDABLE and not row.paper and row.session.starts_at <= scope.now
+    ]
+    agenda = load_readiness(item for row in rows for item in row.items)
+    return {
+        row.session.id: find_recordable_time(
+            row.session.starts_at, [agenda[item] for item in row.items if item in agenda]
+        )
+        for row in rows
+    }
 
 
 def _load_resets(scope: Scope) -> list[tuple[int, datetime]]:
@@ -197,7 +220,7 @@ def _list_minutes_steps(scope: Scope, session: CouncilSession, record: OpenRecor
                 )
             )
     return [step for step in steps if step.people] or [
-        NextStep("session.wait", record, N_("到期签署不全的，重新抽签或者附保留意见公开"), not_before=due)
+        NextStep("session.wait", record, N_("到期签署不全的，更换签署人或者附保留意见公开"), not_before=due)
     ]
 
 

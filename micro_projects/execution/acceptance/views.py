@@ -33,6 +33,7 @@ from micro_projects.execution.project.form_handling import attach_project_file, 
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.actions import accept_purchase
+from micro_projects.execution.purchases.early_spending import find_vote_time
 from micro_projects.execution.purchases.forms import CoverOverrun
 from micro_projects.execution.purchases.overrun_actions import find_obstacle
 from micro_projects.execution.purchases.queries import compute_overrun, find_claim
@@ -286,7 +287,8 @@ def accept(code: str) -> ResponseReturnValue:
         in_use_on=today,
     )
     if not is_service and (contract := queries.contract(project.id)) is not None:
-        between(form.signed_on, project.born_at if project.purchase else contract.at, now())
+        since = (find_vote_time(project) or project.born_at) if project.purchase else contract.at
+        between(form.signed_on, since, now())
     claim = find_claim(project.id) if project.purchase else None
     if claim:
         record_version(claim.id)

@@ -47,6 +47,7 @@ from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.rules import needs_council_approval
 from micro_projects.execution.purchases import (
+    early_spending,
     overrun_actions,
     queries,
     receipt_actions,
@@ -136,7 +137,9 @@ def set_planned_days(project: Project, first: date, last: date, now: datetime) -
         task_actions.open_task(project, "purchase", "worker", now, due=due)
 
 
-def record_purchase(by: Actor, project: Project, purchase: Purchase, now: datetime) -> None:
+def record_purchase(
+    by: Actor, project: Project, purchase: Purchase, now: datetime, *, early_reason: str = ""
+) -> None:
     """Record a finished purchase or activity, claim its receipts and ask the supervisors to check it."""
     permit(by, "project.purchase", project.place_id, project.path)
     MACHINE.target(project.state, "purchase")
@@ -162,7 +165,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
                 by, project, milestone, photo, project.title, metadata, show_spot=False, now=now
             )
     milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
-    claim_receipts(by, project, purchase.receipts, now, payee=purchase.payee)
+    claim_receipts(by, project, purchase.receipts, now, payee=purchase.payee, early_reason=early_reason)
     acceptance_actions.request_acceptance(
         by,
         project,
@@ -247,6 +250,7 @@ def claim_receipts(
     now: datetime,
     *,
     payee: rules.Payee | None = None,
+    early_reason: str = "",
 ) -> PaymentRequest:
     """Request reimbursement of the receipts and publish them; again only if the last request came back."""
     permit(by, "project.claim_receipts", project.place_id, project.path)
@@ -255,6 +259,7 @@ def claim_receipts(
     earlier = queries.find_claim(project.id)
     require(earlier is None or earlier.state in project_queries.VOID_PAYMENTS, rules.CLAIMED)
     validate_receipts(project, receipts, now)
+    early_spending.explain_claim(by, project, [receipt.issued_on for receipt in receipts], early_reason, now)
     amount = validate_total(project, receipts)
     number = project_queries.next_number(PaymentRequest, project.id)
     claimant = db.session.get_one(Contractor, contract.contractor_id)
@@ -291,7 +296,8 @@ def validate_receipts(project: Project, receipts: Sequence[Receipt], now: dateti
     first_day, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
     for row, receipt in enumerate(receipts, 1):
         require(
-            first_day <= receipt.issued_on <= today,
+            first_day <= receipt.issued_on <= today
+            or early_spending.allows_early(project, receipt.issued_on, receipt.title),
             rules.WRONG_DATE,
             row=row,
             day=receipt.issued_on.isoformat(),

@@ -16,7 +16,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, hook_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases import actions, queries, receipt_actions
+from micro_projects.execution.purchases import actions, early_spending, queries, receipt_actions
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.purchases.rules import Receipt, split_reimbursement
 from micro_projects.kernel.actor import Actor
@@ -84,6 +84,8 @@ class ClaimedReceipt(Correctable):
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Change the receipt and publish the claim's receipts again, or replace the claim."""
         receipts = self._list_receipts(edit)
+        days = [receipt.issued_on for receipt in receipts]
+        early_spending.disclose_early_spending(edit.requester, self.project, days, edit.reason, now)
         if "file_id" in edit.values:
             replace_file(self.row.file_id, edit.values["file_id"])
         if not _AMOUNTS.isdisjoint(edit.values):

@@ -21,6 +21,7 @@ from wtforms.validators import Optional
 
 from micro_projects.community.files import exif
 from micro_projects.community.files.forms import PhotoField
+from micro_projects.disclosure.departures.rules import LONGEST_REASON
 from micro_projects.execution.invoices.forms import InvoiceField, fill_empty_fields
 from micro_projects.execution.project.forms import Deliver, EvidenceField
 from micro_projects.execution.purchases.actions import Purchase
@@ -86,6 +87,11 @@ class ClaimReceipts(Form):
     """The receipts to be reimbursed."""
 
     receipts = FieldList(FormField(ReceiptRow), _l("票据"), max_entries=MAX_ROWS)
+    early_reason = StringField(
+        _l("立项前支出的原因"),
+        [at_most(LONGEST_REASON), reject_personal_numbers],
+        description=_l("议事会表决通过后的开支可以报销，原因会公开。"),
+    )
     payee = RadioField(
         _l("收款方"),
         [Optional()],

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.files.rules import READERS
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.bank.queries import live_accounts
@@ -28,7 +29,7 @@ from micro_projects.execution.project.form_handling import (
     require_project_permission,
 )
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases import actions, forms, queries, rules
+from micro_projects.execution.purchases import actions, early_spending, forms, queries, rules
 from micro_projects.execution.purchases.rules import Receipt
 from micro_projects.execution.sending.forms import ReimburseForm, offer_only_transfer
 from micro_projects.execution.services_and_goods.forms import MAX_ROWS
@@ -75,7 +76,7 @@ def record_purchase(code: str) -> ResponseReturnValue:
         """Record the purchase described in the form."""
         attach_sheets(project, form, at)
         purchase = form.read_purchase(_store_receipts(project, form, {}, at))
-        actions.record_purchase(get_actor(), project, purchase, at)
+        actions.record_purchase(get_actor(), project, purchase, at, early_reason=form.early_reason.data or "")
 
     return handle_project_form(
         project,
@@ -85,6 +86,7 @@ def record_purchase(code: str) -> ResponseReturnValue:
         title=_("登记完成情况并报销"),
         lede=_("办完以后填这一张表。监督员查看、街道验收、公示期满后，财务按票据付款。"),
         template="execution/purchases/record.html",
+        voted_on=early_spending.find_vote_day(project),
         may_pay_seller=get_ruleset(project).streamlined,
         files=True,
     )
@@ -127,11 +129,17 @@ def claim_receipts(code: str) -> ResponseReturnValue:
         "project.claim_receipts",
         form,
         lambda at: actions.claim_receipts(
-            get_actor(), project, _store_receipts(project, form, scans, at), at, payee=form.read_payee()
+            get_actor(),
+            project,
+            _store_receipts(project, form, scans, at),
+            at,
+            early_reason=form.early_reason.data or "",
+            payee=form.read_payee(),
         ),
         title=_("更正票据，重新报销"),
         lede=_("不报销的票据，请清空它的各栏。照片不换的，不用再传。"),
         template="execution/purchases/claim.html",
+        voted_on=early_spending.find_vote_day(project),
         may_pay_seller=get_ruleset(project).streamlined,
         files=True,
         claim=claim,
@@ -230,6 +238,7 @@ def load_receipts(project: Project, claim: PaymentRequest | None = None) -> dict
     return {
         "claim": claim,
         "rows": rows,
+        "departures": list_departures(project.ref),
         "total": total,
         "may_open": may_open,
         "may_check": may_check,

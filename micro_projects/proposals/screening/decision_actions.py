@@ -20,7 +20,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import due_queries, notice_queries
 from micro_projects.proposals import hookspecs as proposal_hookspecs
@@ -58,6 +58,11 @@ _WITHOUT_MEETING = {
     REFUSED_FINALLY: N_("提案%(code)s《%(title)s》终局不予审定；依据和理由附后。"),
 }
 ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议，不予审定的决定生效。")
+_VOTE_DISPUTED = Refusal(
+    "vote_disputed",
+    N_("表决这件提案的会议提前或改日召开，有成员提出意见，暂停审定。"),
+    N_("请等纸面记录核查完毕；表决无效的，须先重新表决。"),
+)
 MOST_TEXT = 2000
 
 
@@ -228,13 +233,15 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_not_held(proposal: Proposal) -> None:
-    """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open;
-    upholding it after approval would have no effect.
+    """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open, or
+    its meeting is disputed; upholding either after approval would have no effect.
     """
     open_count = log_queries.open_objections(proposal.id, "D1") + log_queries.open_objections(
         proposal.id, "D2"
     )
     require(open_count == 0, HELD, open=open_count)
+    disputed = select(Proposal.id).where(Proposal.id == proposal.id, notice_queries.is_vote_disputed())
+    require(db.session.scalar(disputed) is None, _VOTE_DISPUTED)
 
 
 def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None:

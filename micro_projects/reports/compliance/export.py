@@ -9,6 +9,7 @@ from functools import cache
 
 from flask_babel import gettext as _
 
+from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.reports.compliance import rules
 from micro_projects.reports.compliance.notice_queries import NoticeFailure
@@ -33,6 +34,8 @@ def summarise(report: ComplianceReport) -> str:
     )
     if report.others:
         summary = _("%(summary)s公示和异议另有%(n)d处例外。", summary=summary, n=len(report.others))
+    if report.departures:
+        summary = _("%(summary)s已公开与计划不符事项%(n)d项。", summary=summary, n=len(report.departures))
     return str(summary)
 
 
@@ -66,8 +69,9 @@ def build_sheets(
     base_url: str,
     now: datetime,
     others: Sequence[NoticeFailure] = (),
+    departures: Sequence[Departure] = (),
 ) -> list[Sheet]:
-    """Return a sheet with one row per project, one with the steps that did not pass, and one for any `others`."""
+    """Return a sheet with one row per project, one with the steps that did not pass, and any further lists."""
     title = _("%(place)s%(year)d年公开合规检查", place=get_place_name(scope.place), year=scope.year)
     note = _("数据截至%(at)s。", at=moment(now))
     translate: Translate = cache(_)
@@ -89,7 +93,7 @@ def build_sheets(
         (_("检查结论"), 11),
     ]
     by_check = [(_("环节"), 16), (_("日期"), 11), *((_(labels[0]), 15) for labels in rules.CHECKS.values())]
-    counts = summarise(ComplianceReport(rows, others))
+    counts = summarise(ComplianceReport(rows, others, departures))
     coverage = _("只列出有例外或尚待核查的环节。")
     sheets = [
         Sheet(
@@ -105,6 +109,13 @@ def build_sheets(
         sheets.append(
             Sheet(_("其他例外"), title, note, [(_("编号"), 30), (_("环节"), 24), (_("例外情况"), 30)], lines)
         )
+    if departures:
+        lines = [
+            Row([Link(departure.code, base_url + departure.url), departure.summary, departure.reason])
+            for departure in departures
+        ]
+        columns = [(_("编号"), 22), (_("实际情况"), 60), (_("原因"), 40)]
+        sheets.append(Sheet(_("与计划不符事项"), title, note, columns, lines))
     return sheets
 
 

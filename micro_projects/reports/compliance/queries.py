@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.payments.models import PaymentRequest
@@ -20,6 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.reports.compliance import rules
+from micro_projects.reports.compliance.departure_queries import group_by_project, load_departures
 from micro_projects.reports.compliance.log_queries import verify_entries
 from micro_projects.reports.compliance.notice_queries import Disclosures, NoticeFailure, load_notices
 from micro_projects.reports.compliance.rules import Cell, Check, Discussion
@@ -47,6 +49,8 @@ class ComplianceRow(NamedTuple):
     delivery: Cell = Cell({}, "", note=rules.IMPORTED)
     status: str = "unchecked"
     """A key of `rules.STATUSES`."""
+    departures: Sequence[Departure] = ()
+    """Its own and those of its meetings. They are within the rules, so they leave the status alone."""
 
     @property
     def steps(self) -> list[tuple[str, Cell]]:
@@ -54,11 +58,13 @@ class ComplianceRow(NamedTuple):
         return [*zip(rules.STEPS, self.cells, strict=True), (rules.DELIVERY, self.delivery)]
 
 
+@unpacks_until("others")
 class ComplianceReport(NamedTuple):
     """The year's projects, and the exceptions that none of their rows shows."""
 
     rows: Sequence[ComplianceRow]
     others: Sequence[NoticeFailure] = ()
+    departures: Sequence[Departure] = ()
 
 
 def list_compliance(scope: Scope, now: datetime) -> list[ComplianceRow]:
@@ -70,7 +76,9 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     """Check the year's projects and notices. Exceptions come first, then what could not be checked."""
     verified = verify_entries(_match_entries(scope))
     notices, notice_failures = load_notices(scope, verified, now)
-    sessions = _load_sessions(scope, verified)
+    departures = load_departures(scope)
+    departures_by_project = group_by_project(departures)
+    sessions = _load_sessions(scope, verified, {departure.code for departure in departures})
     rounds = _load_rounds(scope, verified)
     rows = []
     shared: dict[tuple[object, ...], Cell] = {}
@@ -95,6 +103,7 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
                 True,
                 delivery,
                 status,
+                departures_by_project.get(project.code, ()),
             )
         )
     for imported in list_imported(scope, now):
@@ -105,7 +114,9 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
         )
     rows.sort(key=lambda row: (-row.exceptions, row.status == "compliant", row.code))
     return ComplianceReport(
-        rows, [failure for failure in notice_failures if (failure.label, failure.url) not in shown]
+        rows,
+        [failure for failure in notice_failures if (failure.label, failure.url) not in shown],
+        departures,
     )
 
 
@@ -170,9 +181,10 @@ def _check_project(
         f"/proposals/{project.code}", project.decided_at, project.late
     )
     deliberation = rules.check_deliberation(session, notices[key, "D2"], url)
+    effective_at = session.effective_at if session and deliberation.form == rules.BY_SESSION else None
     return [
         rules.check_discussion(screening, url),
-        check_notices("D1", deliberation.at or project.born_at),
+        check_notices("D1", effective_at or deliberation.at or project.born_at),
         deliberation,
         check_notices("D2", vote.at if vote else project.born_at),
         rules.check_discussion(vote, url),
@@ -250,7 +262,9 @@ def _is_disputed() -> ColumnElement[bool]:
     return AgendaItem.session_id.in_(select(RecordDispute.session_id).where(in_doubt))
 
 
-def _load_sessions(scope: Scope, verified: dict[str, Check]) -> dict[int | None, Discussion]:
+def _load_sessions(
+    scope: Scope, verified: dict[str, Check], departed_codes: Collection[str]
+) -> dict[int | None, Discussion]:
     """Return the session that last decided each proposal."""
     query = (
         select(AgendaItem.subject_id, AgendaItem.state_since, CouncilSession.ended_at, SubjectRow.code)
@@ -265,7 +279,11 @@ def _load_sessions(scope: Scope, verified: dict[str, Check]) -> dict[int | None,
         url = f"/sessions/{code}/minutes" if code in verified else f"/sessions/{code}"
         held_at = min(decided_at, ended_at or decided_at)  # a paper meeting is entered after it ended
         sessions[proposal_id] = Discussion(
-            url, held_at, verified=verified.get(code, Check(None, url)), is_disputed=is_disputed
+            url,
+            held_at,
+            verified=verified.get(code, Check(None, url)),
+            is_disputed=is_disputed,
+            effective_at=decided_at if code in departed_codes else None,
         )
     return sessions
 

@@ -89,6 +89,8 @@ class Discussion(NamedTuple):
     """None if it has no log entry of its own."""
     is_disputed: bool = False
     """Whether the meeting's paper record is in doubt, or was found untrue and awaits a new vote."""
+    effective_at: datetime | None = None
+    """When the votes of a meeting with a disclosed departure took effect."""
 
 
 @unpacks_until("unanswered")

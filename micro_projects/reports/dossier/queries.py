@@ -113,7 +113,7 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
         and_(
             kind == "session",
             subject.in_(_select_sessions(project)),
-            LogEntry.kind.in_(("session.minutes", "correction")),
+            LogEntry.kind.in_(("session.minutes", "departure", "correction")),
         ),
         and_(LogEntry.kind == "correction", LogEntry.subject_code.in_([notice.code for notice in notices])),
         and_(kind == "cycle", subject == project.cycle_id, objections.exists()),

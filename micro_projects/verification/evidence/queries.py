@@ -36,7 +36,7 @@ ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """LIKE patterns for the entry kinds without a subject that verification depends on."""
 SHARED = tuple(f"{kind}%" for kind in export.SHARED)
 """LIKE patterns for the kinds of entry about other projects that verifying one project needs."""
-OF_SESSION = ("session.%", "motion.%", "lot.%", "redaction%", "replacement", "correction")
+OF_SESSION = ("session.%", "motion.%", "lot.%", "redaction%", "replacement", "correction", "departure")
 """LIKE patterns for the kinds that describe a council session without depending on its cycle's notices."""
 
 

@@ -16,6 +16,7 @@ KEPT = (
     "calendar.",
     "evaluation.",
     "correction",
+    "departure",
     "forum.",
     "log.",
     "lot.",

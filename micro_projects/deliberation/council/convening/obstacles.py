@@ -16,7 +16,8 @@ from micro_projects.deliberation.council.convening import upcoming_motions
 from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions.actions import is_among
-from micro_projects.deliberation.council.paper_records import queries as paper_record_queries
+from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
+from micro_projects.deliberation.council.paper_records.timing_rules import WAITS, MeetingTimes, find_refusal
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.sessions.queries import LIVE, on_live_agendas
 from micro_projects.extensions import db
@@ -35,6 +36,8 @@ NOT_LISTED = N_("公示还没有生效，或者表决名单还没有确定，现
 TOO_EARLY = N_("开会的时候，这件提案还没有到可以表决的阶段。")
 NOT_READY = N_("没有赶上这次会议，手续办完后另行通知；进展见提案页。")
 NOT_DUE = N_("这件事有了变化，不再按原来的动议表决。")
+DELAYS = tuple(refusal.why for refusal in WAITS)
+"""The obstacles that leave a vote on paper possible."""
 USUAL_LENGTH = timedelta(hours=3)
 """Stands for a meeting's end until its paper record states it."""
 
@@ -67,12 +70,21 @@ def find_item_obstacles(
             reason = NOT_LISTED if is_among(item, expected) else CHANGED
         if reason != NOT_LISTED or now >= session.starts_at:  # until then, waiting for the notice is normal
             obstacles[item.number] = reason
-    if session.opened_at is None and now > (ended_at := session.starts_at + USUAL_LENGTH):
-        for purpose in due:
-            numbers = {item.subject_id: item.number for item in waiting if item.purpose == purpose}
-            for subject_id in paper_record_queries.filter_due_after(purpose, list(numbers), ended_at):
-                obstacles.setdefault(numbers[subject_id], TOO_EARLY)
+    if session.opened_at is None and now >= session.starts_at:
+        unexplained = [item for item in waiting if obstacles.get(item.number) in (None, NOT_LISTED)]
+        obstacles |= _explain_timing(session, unexplained, now)
     return obstacles
+
+
+def _explain_timing(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> dict[int, str]:
+    """Return, by item number, what a paper record of the meeting as announced would be told."""
+    starts_at = session.starts_at
+    times = MeetingTimes(announced_at=starts_at, started_at=starts_at, ended_at=starts_at + USUAL_LENGTH)
+    return {
+        item.number: refusal.why
+        for item, readiness in load_readiness(items).items()
+        if (refusal := find_refusal(readiness, times, now)) and (refusal in WAITS or now > times.ended_at)
+    }
 
 
 def find_motion_obstacles(motions: Sequence[DueMotion]) -> dict[str, str]:

@@ -14,7 +14,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council.convening import agenda_additions
-from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
+from micro_projects.deliberation.council.convening.obstacles import DELAYS, find_item_obstacles
 from micro_projects.deliberation.council.motions.officer_conflicts import barred_choices
 from micro_projects.deliberation.council.next_steps import list_session_steps
 from micro_projects.deliberation.council.observers import actions as observer_actions
@@ -36,6 +36,7 @@ from micro_projects.deliberation.council.sessions.forms import (
     Reason,
 )
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.web.access import may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
@@ -184,6 +185,8 @@ def session_page(code: str, **forms: Any) -> str:
         summarise_outcomes=outcomes.summarise_outcomes,
         step_lines=describe_steps(steps, actor, at),
         obstacles=find_item_obstacles(session, session_state.items, at),
+        delays=DELAYS,
+        departures=list_departures(session.ref) if session.state in ("stood", "adjourned") else (),
         count=session_state.count(),
         office_forms=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),
         format_message=stored_messages.format_stored_message,
@@ -192,6 +195,10 @@ def session_page(code: str, **forms: Any) -> str:
         decides=decides,
         barred=barred_choices(actor, referred_ids, at) if actor and decides else {},
         is_past=at.astimezone(ZONE).date() > queries.day_of(session),
+        may_record_early=before_open
+        and at < session.starts_at
+        and may(actor, "session.enter_record", place.id, place.path)
+        and queries.is_streamlined(session),
         is_upcoming=at < session.starts_at,
         before_open=before_open,
         observers=observer_queries.places(session, actor.person_id if actor else None)

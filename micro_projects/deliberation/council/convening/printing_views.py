@@ -10,11 +10,13 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
+from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.corrections.links import describe_history
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.formatting import day, moment
@@ -162,16 +164,17 @@ def _build_minutes(code: str) -> Document:
         pieces.append(documents.prose(describe_history(code)))
     if signers:
         rows = [
-            [_format_signer_role(line, minutes.on_paper), line.name, moment(line.at) if line.at else ""]
+            [_format_signer_role(line, minutes), line.name, moment(line.at) if line.at else ""]
             for line in signers
         ]
         columns = [(_("身份"), "text"), (_("姓名"), "text"), (_("签署"), "text")]
         pieces += [
             documents.table(_("签署"), columns, rows),
-            documents.signatures(
-                [f"{_format_signer_role(line, minutes.on_paper)} {line.name}" for line in signers]
-            ),
+            documents.signatures([f"{_format_signer_role(line, minutes)} {line.name}" for line in signers]),
         ]
+    for departure in list_departures(session.ref) if minutes.on_paper else ():
+        reason = _("原因：%(reason)s", reason=departure.reason) if departure.reason else ""
+        pieces.append(documents.prose(f"{_('与计划不符事项')}{_('：')}{departure.summary} {reason}"))
     dated = minutes.stood_at or minutes.drafted_at
     issuer = (
         _("%(place)s居民议事会常务委员会", place=place.name)
@@ -211,9 +214,10 @@ def _build_decisions(session: CouncilSession) -> list[Data]:
     ]
 
 
-def _format_signer_role(line: queries.SignLine, on_paper: bool) -> str:
-    """Return the translated label of a signer's role: chair, confirming attendee or randomly drawn member."""
-    member = _("到会成员") if on_paper else _("抽签成员")
+def _format_signer_role(line: queries.SignLine, minutes: Minutes) -> str:
+    """Return the translated label of a signer's role: chair, confirming attendee or member in turn or drawn."""
+    chosen = _("轮值成员") if minutes.by_rotation else _("抽签成员")
+    member = _("到会成员") if minutes.on_paper else chosen
     return str(_("召集人") if line.part == "chair" else member)
 
 

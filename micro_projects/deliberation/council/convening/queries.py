@@ -1,4 +1,4 @@
-"""Queries for topics carried over from earlier sessions."""
+"""Queries for what a new session takes over from earlier sessions."""
 
 from __future__ import annotations
 
@@ -41,3 +41,13 @@ def topics_left(place_id: int) -> list[str]:
     )
     texts = db.session.scalars(query.order_by(AgendaItem.session_id, AgendaItem.number))
     return list(dict.fromkeys(" ".join(text.splitlines()) for text in texts))
+
+
+def find_last_venue(place_id: int) -> str:
+    """Return the room of the community's newest meeting; empty before the first."""
+    query = (
+        select(CouncilSession.venue)
+        .join(SubjectRow, SubjectRow.id == CouncilSession.id)
+        .where(SubjectRow.place_id == place_id, SubjectRow.kind == CouncilSession.KIND)
+    )
+    return db.session.scalar(query.order_by(CouncilSession.id.desc()).limit(1)) or ""

@@ -28,7 +28,7 @@ BEFORE_NOTICE = Refusal(
 NOT_READY = Refusal(
     "item_not_ready",
     N_("这件提案还不能表决：公示还没有生效，或者表决条件还没有齐。"),
-    N_("请社区工作者核对意见箱、补齐表决条件；有异议的，请把这一项留待下次会议。"),
+    N_("请查看提案页的下一步；办不完的，请把这一项留待下次会议。"),
 )
 _PURPOSES = {"screened_in": "proposal.advance", "advanced": "proposal.resolve"}
 

@@ -86,6 +86,7 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
         ]
         form.topics.data = "\n".join(carried_topics)
     if request.method != "POST":
+        form.venue.data = form.venue.data or convening_queries.find_last_venue(community.id)
         ready_at = max([earliest, *(motion.due.earliest for motion in due if motion.due.earliest)])
         suggested = rules.suggest_start(ready_at.astimezone(ZONE))
         if not any(motion.due.until and earliest < motion.due.until <= suggested for motion in due):

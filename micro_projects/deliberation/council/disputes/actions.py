@@ -26,20 +26,32 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 DISPUTED = N_("会议%(session)s的一位列为到会的成员提出纸面记录不实，最迟%(due)s核查。")
+_DISPUTED_WITH_HOLD = N_("一位成员对提前或改日召开的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 DECIDED = N_("会议%(session)s的纸面记录核查完毕：%(outcome)s。")
 
 
 def dispute_record(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
-    """Publish that a listed attendee disputes the record, and tell those who examine it and the other attendees."""
+    """Publish that a member disputes the record, and tell those who examine it and the other attendees."""
     permit(by, "session.dispute_record", session.place_id, session.path)
     record = require_found(find_record(session.id), rules.NOT_LISTED)
-    require(queries.is_listed(record, by.id), rules.NOT_LISTED)
+    require(queries.may_dispute(session, record, by.id), rules.NOT_LISTED)
     require(all(earlier.person_id != by.id for earlier in queries.list_disputes(session.id)), rules.ALREADY)
     require(reason.strip(), refusals.EMPTY_REASON)
     due = place_queries.due_after(now, rules.DECIDE_DAYS)
-    db.session.add(RecordDispute(session_id=session.id, person_id=by.id, reason=reason, at=now, due_at=due))
+    db.session.add(
+        RecordDispute(
+            session_id=session.id,
+            person_id=by.id,
+            reason=reason,
+            at=now,
+            due_at=due,
+            holds_approval=record.is_moved,
+        )
+    )
     audit_trail.write_audit_entry(by, "session.dispute_record", session.ref, now, record=record.id)
-    message = build_message(DISPUTED, session=session.code, due=due)
+    message = build_message(
+        _DISPUTED_WITH_HOLD if record.is_moved else DISPUTED, session=session.code, due=due
+    )
     disclose_about(session, "session.disputed", message, at=now, facts={"session": session.code})
     overseers = {
         holder.person_id for holder in people_queries.holders(session.path, now, ("officer", "affairs"))
@@ -54,7 +66,8 @@ def decide_disputes(by: Actor, session: CouncilSession, outcome: str, answer: st
     disputes = [dispute for dispute in queries.list_disputes(session.id) if dispute.outcome is None]
     require(disputes and outcome in rules.OUTCOMES, rules.DECIDED)
     record = require_found(find_record(session.id), rules.DECIDED)
-    require(queries.is_uninvolved(record, by), rules.INVOLVED)
+    disputer_ids = [dispute.person_id for dispute in disputes]
+    require(outcome in queries.list_outcomes(record, by, disputer_ids), rules.INVOLVED)
     people_actions.require_own_password(by, now)
     require(answer.strip(), refusals.EMPTY_REASON)
     if outcome == "corrected":
@@ -74,7 +87,7 @@ def decide_disputes(by: Actor, session: CouncilSession, outcome: str, answer: st
         if motions := [motion for _item, motion, _choice in decisions if motion.state in ("carried", "lost")]:
             send_to_new_vote(by, session, motions, now)
     inbox.send_notification(
-        {record.entered_by, *record.proceedings.attendance},
+        {record.entered_by, *record.proceedings.attendance, *disputer_ids},
         message,
         f"/sessions/{session.code}/disputes",
         now,

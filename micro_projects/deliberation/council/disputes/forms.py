@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, TextAreaField
 from wtforms.fields import SelectChoice
@@ -19,3 +21,7 @@ class DisputeDecisionForm(Form):
         choices=[SelectChoice(key, _l(label)) for key, label in OUTCOMES.items()],
     )
     answer = TextAreaField(_l("问了谁，看了什么"), [required(), at_most(500), reject_personal_numbers])
+
+    def offer(self, outcomes: Sequence[str]) -> None:
+        """Show only these outcomes."""
+        self.outcome.choices = [SelectChoice(key, _l(OUTCOMES[key])) for key in outcomes]

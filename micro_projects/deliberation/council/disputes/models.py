@@ -6,6 +6,7 @@ from sqlalchemy import (
     CheckConstraint,
     ForeignKey,
     UniqueConstraint,
+    false,
 )
 from sqlalchemy.orm import Mapped, mapped_column
 
@@ -16,7 +17,7 @@ from micro_projects.extensions import Base
 
 
 class RecordDispute(Base):
-    """A listed attendee's statement that a paper record is untrue. Its texts and author are not public."""
+    """A member's statement that a paper record is untrue. Its texts and author are not public."""
 
     __tablename__ = "record_dispute"
     __table_args__ = (
@@ -36,6 +37,8 @@ class RecordDispute(Base):
     answer: Mapped[str] = mapped_column(default="")
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
+    holds_approval: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether the meeting was held early or on another day, so that its proposals wait for the outcome."""
 
     @property
     def label(self) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 
 from flask_babel import gettext as _
@@ -28,23 +29,32 @@ def list_steps(scope: Scope) -> list[NextStep]:
     rows = db.session.execute(*_select_open(scope.place_ids)).all() if involves_viewer(scope) else []
     just_reset = office_queries.load_reset_waits(scope.actors, scope.now) if rows else {}
     steps = {}
-    for subject, paper, due_at in rows:
+    roles = get_roles("session.decide_dispute")
+    disputer_ids: dict[int, list[int]] = defaultdict(list)
+    for subject, paper, due_at, disputer_id in rows:
+        disputer_ids[subject.id].append(disputer_id)
         page = Link("council.show_disputes", {"code": subject.code})
         title = _("议事会会议%(code)s", code=subject.code)
         record = OpenRecord(
             kind="session",
             code=subject.code,
             title=title,
-            stage=N_("有到会成员提出记录不实"),
+            stage=N_("有成员提出记录不实"),
             place_id=subject.place_id,
             page=page,
             cycle_id=subject.cycle_id,
         )
-        involved = [person.id for person in scope.actors.values() if not queries.is_uninvolved(paper, person)]
+        outcomes = {
+            person.id: queries.list_outcomes(paper, person, disputer_ids[subject.id])
+            for person in scope.actors.values()
+        }
+        involved = [person_id for person_id, allowed in outcomes.items() if "stands" not in allowed]
+        if not scope.find_people(roles, subject.place_id, excluding={*involved, *just_reset}):
+            involved = [person_id for person_id, allowed in outcomes.items() if not allowed]
         steps[subject.id] = assign_step(
             scope,
             record,
-            get_roles("session.decide_dispute"),
+            roles,
             "session.decide_dispute",
             N_("核查纸面记录"),
             excluding=[*involved, *just_reset],
@@ -56,7 +66,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
 @built_once
 def _select_open(place_ids: Sequence[int]) -> Executable:
     return (
-        select(SubjectRow, PaperRecord, RecordDispute.due_at)
+        select(SubjectRow, PaperRecord, RecordDispute.due_at, RecordDispute.person_id)
         .join_from(RecordDispute, SubjectRow, SubjectRow.id == RecordDispute.session_id)
         .join(PaperRecord, (PaperRecord.session_id == RecordDispute.session_id) & PaperRecord.confirmed)
         .where(RecordDispute.decided_at.is_(None), SubjectRow.place_id.in_(place_ids))

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from sqlalchemy import (
     select,
 )
 
 from micro_projects.deliberation.council.disputes.models import RecordDispute
+from micro_projects.deliberation.council.disputes.rules import OUTCOMES
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.deliberation.council.seats.member_queries import names_in
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
@@ -24,6 +27,25 @@ def list_disputes(session_id: int) -> Sequence[RecordDispute]:
 def is_listed(record: PaperRecord | None, person_id: int) -> bool:
     """Return whether a confirmed record lists a person as present, even as the one who confirmed it."""
     return record is not None and record.confirmed and person_id in record.proceedings.attendance
+
+
+def may_dispute(session: CouncilSession, record: PaperRecord | None, person_id: int) -> bool:
+    """Return whether a person is listed as present, or missed a meeting that was held early or on another day."""
+    if record is None or not record.confirmed:
+        return False
+    return is_listed(record, person_id) or (record.is_moved and person_id in names_in(session))
+
+
+def list_outcomes(record: PaperRecord, person: Actor, disputer_ids: Collection[int]) -> list[str]:
+    """Return the outcomes that an officer may give to the open disputes.
+
+    In a small council every officer may have attended. They can still end a hold on approval, by conceding.
+    """
+    if person.id in disputer_ids or person.is_bound_by(frozenset({"admin"})):
+        return []
+    if is_uninvolved(record, person):
+        return list(OUTCOMES)
+    return ["void"] if record.is_moved else []
 
 
 def is_uninvolved(record: PaperRecord, person: Actor) -> bool:

@@ -14,7 +14,7 @@ OUTCOMES = {
 
 NOT_LISTED = Refusal(
     "not_listed_as_present",
-    N_("只有已确认的纸面记录里列为到会的成员可以提出。"),
+    N_("纸面记录确认后，列为到会的成员可以提出；会议提前或改日的，缺席成员也可以。"),
     N_("其他人请对公示提出异议。"),
     403,
 )
@@ -25,7 +25,10 @@ ALREADY = Refusal(
 )
 DECIDED = Refusal("dispute_decided", N_("没有等待核查的意见。"), N_("请刷新页面后再试。"))
 INVOLVED = Refusal(
-    "dispute_involved", N_("管理员、录入记录的人和到会的人不能核查。"), N_("请由另一位同事办理。"), 403
+    "dispute_involved",
+    N_("管理员、录入人、到会的人和提出意见的人不能核查。"),
+    N_("请由另一位同事办理。"),
+    403,
 )
 NOT_CORRECTED = Refusal(
     "dispute_not_corrected",

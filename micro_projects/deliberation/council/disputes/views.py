@@ -34,7 +34,7 @@ def show_disputes(code: str) -> str:
 @bp.post("/sessions/<code>/disputes/new")
 @allow("session.dispute_record")
 def dispute_record(code: str) -> ResponseReturnValue:
-    """Dispute the record as a member listed as present."""
+    """Dispute the record as a member."""
     session = session_queries.session(code)
     form = ReturnForm()
     return handle_form(
@@ -79,21 +79,24 @@ def _render_page(
     disputes = queries.list_disputes(session.id)
     record_version(len(disputes))
     names = people_queries.names([dispute.person_id for dispute in disputes])
-    is_listed = by is not None and queries.is_listed(record, by.id)
-    decides = (
-        by
-        and record
-        and any(dispute.outcome is None for dispute in disputes)
-        and may(by, "session.decide_dispute", session.place_id, session.path)
-        and queries.is_uninvolved(record, by)
-    )
+    may_dispute = by is not None and queries.may_dispute(session, record, by.id)
+    disputer_ids = [dispute.person_id for dispute in disputes if dispute.outcome is None]
+    outcomes = []
+    if by and record and disputer_ids and may(by, "session.decide_dispute", session.place_id, session.path):
+        outcomes = queries.list_outcomes(record, by, disputer_ids)
+    decision_form = decision_form or DisputeDecisionForm(None)
+    decision_form.offer(outcomes)
     return render_template(
         "deliberation/council/paper/disputes.html",
         session=session,
         disputes=disputes,
         names=names,
-        reads_texts=is_listed or may(by, "session.read_record", session.place_id, session.path),
-        dispute_form=(dispute_form or ReturnForm(None)) if by and is_listed and by.id not in names else None,
-        decision_form=(decision_form or DisputeDecisionForm(None)) if decides else None,
+        reads_texts=may_dispute or may(by, "session.read_record", session.place_id, session.path),
+        dispute_form=(dispute_form or ReturnForm(None))
+        if by and may_dispute and by.id not in names
+        else None,
+        decision_form=decision_form if outcomes else None,
+        only_concedes=outcomes == ["void"],
+        is_moved=record is not None and record.is_moved,
         extra=format_refusal_lines(refused),
     )

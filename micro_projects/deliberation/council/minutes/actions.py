@@ -1,4 +1,4 @@
-"""Commands for minutes: draft, correct, sign (the chair and two randomly drawn members) and finalise."""
+"""Commands for minutes: draft, correct, sign (the chair and two members) and finalise."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.community.people.actions import require_own_password
 from micro_projects.community.people.queries import actor
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council import notifications, refusals
-from micro_projects.deliberation.council.minutes import drafting, drafting_record
+from micro_projects.deliberation.council.minutes import drafting, drafting_record, rotation
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.seats import member_queries
@@ -23,7 +23,7 @@ from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.stored_messages import chinese, without_chair
 from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
-from micro_projects.disclosure.facts.redactable_parts import mark_user_text
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.writer import disclose_about
@@ -56,6 +56,15 @@ FROM_PAPER = N_(
     "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；"
     "由召集人按纸面记录补录，另一位到会成员确认。"
 )
+_IN_TURN = {
+    STOOD: N_(
+        "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；由召集人和轮值成员签署。"
+    ),
+    WITHOUT_CHAIR: N_(
+        "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；轮值成员已经签署，"
+        "主持会议的召集人已经离任，没有签署，附此保留意见。"
+    ),
+}
 SOON = timedelta(minutes=5)
 
 
@@ -76,7 +85,7 @@ class FinalizedMotion:
 def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     """Generate and return the draft minutes of a session that has ended, and notify those who attended.
 
-    The chair becomes a signer; so do the attending members if there are too few for a random draw.
+    The chair becomes a signer; so do the members whose turn it is, or all attendees if too few for a draw.
     """
     session_state = state.load_session_state(session)
     minutes = _store_draft(by, session_state, now)
@@ -84,7 +93,10 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     people = [*session_state.came, session.chair_id]
     message = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
     inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
-    if len(_list_eligible_signers(session_state, minutes)) <= rules.SIGNERS:
+    minutes.by_rotation = queries.is_streamlined(session)
+    if minutes.by_rotation:
+        _appoint_signers(session, minutes, rotation.choose_signers(session_state, now), now)
+    elif len(_list_eligible_signers(session_state, minutes)) <= rules.SIGNERS:
         _appoint_signers(session, minutes, _list_eligible_signers(session_state, minutes), now)
     return minutes
 
@@ -152,6 +164,7 @@ def announce_signer_draw(
     permit(by, "minutes.name_lot", session.place_id, session.path)
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted" and minutes.lot_id is None, refusals.LOT_NAMED)
+    require(not minutes.by_rotation, refusals.LOT_NAMED)
     require(due_at is None or due_at > now, refusals.NUMBER_PAST)
     people = _list_eligible_signers(state.load_session_state(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
@@ -205,11 +218,14 @@ def signers_drawn(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: da
 
 
 def _appoint_signers(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
-    """Add the drawn members as signers of the minutes and notify them."""
+    """Add members as signers of the minutes, and notify those who have yet to sign."""
     for person in people:
         _add_signer(minutes, person, "member")
-    message = build_message(notifications.SIGN, session=session.code, until=minutes.due_at)
-    inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
+    text_hash = hash_minutes(minutes, queries.suggestions(session.id))
+    signed = {line.person_id for line in queries.sign_lines(session.id) if line.text_hash == text_hash}
+    msgid = notifications.SIGN_IN_TURN if minutes.by_rotation else notifications.SIGN
+    message = build_message(msgid, session=session.code, until=minutes.due_at)
+    inbox.send_notification(set(people) - signed, message, f"/sessions/{session.code}/minutes", now)
 
 
 def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
@@ -382,7 +398,7 @@ def _finalize_if_signed(
 def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Handle minutes that are not fully signed at their deadline; run by the scheduler.
 
-    The first time, new signers are drawn and a new deadline is set. The second time, the minutes become final with
+    The first time, new signers are chosen and a new deadline is set. The second time, the minutes become final with
     a reservation.
     """
     permit(by, "minutes.deadline", session.place_id, session.path)
@@ -402,8 +418,11 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    people = _list_eligible_signers(state.load_session_state(session), minutes)
-    if len(people) <= rules.SIGNERS:
+    session_state = state.load_session_state(session)
+    people = _list_eligible_signers(session_state, minutes)
+    if minutes.by_rotation:
+        _appoint_signers(session, minutes, rotation.choose_signers(session_state, now), now)
+    elif len(people) <= rules.SIGNERS:
         _appoint_signers(session, minutes, people, now)
     else:
         # The first draw's number is public by now, so a new one is needed.
@@ -432,7 +451,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
     disclose_about(
         session,
         "session.minutes",
-        build_message(msgid, **counts),
+        build_message(_IN_TURN.get(msgid, msgid) if minutes.by_rotation else msgid, **counts),
         at=now,
         facts={
             "corrections": [_build_correction_facts(correction) for correction in corrections],
@@ -441,6 +460,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
             ],
             "reservation": minutes.reservation,
             "session": session.code,
+            **(_build_rotation_facts(session_state, minutes, corrections) if minutes.by_rotation else {}),
         },
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},
     )
@@ -451,6 +471,25 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
         now,
     )
     discussion_hookspecs.minutes_finalized.emit(session, decided, by, now)
+
+
+def _build_rotation_facts(
+    session_state: state.SessionState, minutes: Minutes, corrections: Sequence[queries.Correction]
+) -> dict[str, list[str]]:
+    """Return the public log facts on whose turn it was to sign, who did and who did not."""
+    session = session_state.session
+    in_turn = rotation.sort_by_turn(session.place_id, session_state.members, before=session)
+    text_hash = hash_minutes(minutes, corrections)
+    has_signed = {
+        session_state.named.get(line.person_id, line.name): line.text_hash == text_hash
+        for line in queries.sign_lines(session.id)
+        if line.part == "member"
+    }
+    return {
+        "signer_rotation": [mark_person_name(member.name) for member in in_turn],
+        "signers": [mark_person_name(name) for name, signed in has_signed.items() if signed],
+        "unsigned_by": [mark_person_name(name) for name, signed in has_signed.items() if not signed],
+    }
 
 
 def _list_finalized_motions(session_state: state.SessionState) -> list[FinalizedMotion]:

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
@@ -29,6 +29,8 @@ class Minutes(Base):
     """Whether the minutes became final without a signature: after the second deadline, or because the chair left
     office.
     """
+    by_rotation: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether the members sign in turn, instead of being drawn."""
     is_withheld: Mapped[bool] = column_property(
         redacted_columns.is_withheld("session", session_id, "session.minutes", "minutes")
     )
@@ -40,7 +42,7 @@ class Minutes(Base):
 
 
 class Signer(Base):
-    """A person who must sign the minutes: the chair or one of two randomly drawn members."""
+    """A person who must sign the minutes: the chair or one of two members."""
 
     __tablename__ = "minutes_signer"
     __table_args__ = (UniqueConstraint("session_id", "round", "person_id"),)

@@ -8,10 +8,12 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.disputes.queries import list_disputes
-from micro_projects.deliberation.council.minutes import actions, rules
+from micro_projects.deliberation.council.minutes import actions, rotation, rules
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
@@ -21,11 +23,13 @@ from micro_projects.deliberation.council.sessions.forms import (
     DrawNumberForm,
     Suggest,
 )
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import format_errors
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
@@ -37,6 +41,21 @@ from micro_projects.web.transactions import begin_create
 def minutes(code: str) -> ResponseReturnValue:
     """Show a session's minutes, with the correction and signing forms that the user may use."""
     return _render_minutes_page(code)
+
+
+@bp.get("/c/<place>/council/signers")
+@allow("council.read")
+def show_rotation(place: str) -> ResponseReturnValue:
+    """Show whose turn it is to sign the minutes."""
+    community = place_queries.community(place)
+    cycle = cycle_queries.current(community.id)
+    members = queries.members(community.id, now().astimezone(ZONE).date())
+    return render_template(
+        "deliberation/council/signer_rotation.html",
+        place=community,
+        rotates=cycle is not None and cycle.pack.streamlined,
+        members=rotation.sort_by_turn(community.id, members),
+    )
 
 
 def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
@@ -94,6 +113,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         moderates=may(actor, "minutes.name_lot", place.id, place.path),
         may_enter_number=may(actor, "minutes.enter_number", place.id, place.path),
         disputes=list_disputes(session.id) if minutes_row.on_paper else (),
+        departures=list_departures(session.ref) if minutes_row.on_paper else (),
         reads_record=may(actor, "session.read_record", place.id, place.path),
         may_suggest=bool(actor and drafted and actions.may_suggest(actor, session)),
         number_ready=bool(draw and draw.number_due_at <= now()),

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.seats.member_queries import members_of
 from micro_projects.deliberation.council.sessions.actions import url
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.queries import is_streamlined
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -45,7 +46,10 @@ def enter_record(
     """
     permit(by, "session.enter_record", session.place_id, session.path)
     require(session.state in rules.RECORDABLE, rules.NOT_RECORDABLE)
-    rules.check_times(session.starts_at, started_at, ended_at, now, ZONE)
+    if is_streamlined(session):
+        rules.check_end(started_at, ended_at, now)
+    else:
+        rules.check_times(session.starts_at, started_at, ended_at, now, ZONE)
     require(proceedings.attendance.keys() - {by.id}, rules.NOBODY_ELSE)
     record = PaperRecord(
         session_id=session.id,

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
-from wtforms import DateTimeLocalField, SelectField, SelectMultipleField, StringField
+from wtforms import BooleanField, DateTimeLocalField, SelectField, SelectMultipleField, StringField
 from wtforms.fields import SelectChoice
 from wtforms.widgets import CheckboxInput, ListWidget
 
@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.disclosure.departures.rules import LONGEST_REASON
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, ValidationError, at_most, reject_personal_numbers, required
 
@@ -127,6 +128,13 @@ class RecordForm(Form):
 
     started_at = DateTimeLocalField(_l("实际开始时间"), [required()], format=TIME_FORMATS)
     ended_at = DateTimeLocalField(_l("实际结束时间"), [required()], format=TIME_FORMATS)
+    departure_reason = StringField(
+        _l("提前或改日的原因"),
+        [at_most(LONGEST_REASON), reject_personal_numbers],
+        description=_l("原因和实际时间一并公开。"),
+    )
+    absent_told = BooleanField(_l("已事先将新的时间告知每位缺席成员"))
+    box_empty = BooleanField(_l("已查看意见箱，没有异议"))
     present = MembersField(_l("到会的成员"))
     online = MembersField(_l("线上参会的成员"))
     phone = MembersField(_l("电话参会的成员"))
@@ -174,6 +182,9 @@ class RecordForm(Form):
             proceedings = self.earlier.proceedings
             self.started_at.data = self.earlier.started_at.astimezone(ZONE)
             self.ended_at.data = self.earlier.ended_at.astimezone(ZONE)
+            self.departure_reason.data = proceedings.departure_reason
+            self.absent_told.data = proceedings.absent_told
+            self.box_empty.data = proceedings.box_empty
             attendance.update(proceedings.attendance)
             for form in self.votes:
                 form.fill(proceedings.find_vote(form.item.number, form.target_id))
@@ -198,6 +209,9 @@ class RecordForm(Form):
         return Proceedings(
             {person_id: channel for channel, field in fields.items() for person_id in field.person_ids},
             [form.build_vote() for form in self.votes if form.motion.data != NO_VOTE],
+            departure_reason=self.departure_reason.data or "",
+            absent_told=self.absent_told.data,
+            box_empty=self.box_empty.data,
         )
 
 

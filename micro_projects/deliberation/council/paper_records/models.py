@@ -44,6 +44,11 @@ class PaperRecord(Base):
         """The attendance and votes."""
         return Proceedings.from_json(self.proceedings_json)
 
+    @property
+    def is_moved(self) -> bool:
+        """Whether the meeting was held early or on another day."""
+        return bool(self.proceedings.departure_reason)
+
     def may_be_reviewed_by(self, person_id: int) -> bool:
         """Return whether the person attended and did not enter the record."""
         return person_id != self.entered_by and person_id in self.proceedings.attendance

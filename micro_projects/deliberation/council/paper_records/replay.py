@@ -15,10 +15,11 @@ from micro_projects.deliberation.council.committee import limits as committee_li
 from micro_projects.deliberation.council.live.state_updates import batch_commands
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_actions
-from micro_projects.deliberation.council.paper_records import queries as paper_record_queries
+from micro_projects.deliberation.council.paper_records import departures
 from micro_projects.deliberation.council.paper_records import rules as paper_record_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.rules import PaperVote, Proceedings
+from micro_projects.deliberation.council.paper_records.timing_rules import MeetingTimes
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -68,10 +69,15 @@ def _try_record(chair: Actor, session: CouncilSession, record: PaperRecord, now:
 
 def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
     """Hold and close the session as recorded, or adjourn it if it had no quorum; return the results as JSON."""
+    times = MeetingTimes(
+        announced_at=session.starts_at, started_at=record.started_at, ended_at=record.ended_at
+    )
+    departures.apply_real_start(chair, session, record, now)
     with batch_commands(chair, session, now):
         session_state = _check_in(chair, session, record, now)
         count = session_state.count()
         if count.met:
+            departures.accept_vote_times(chair, session_state, record.proceedings, times, now)
             _hold_session(chair, session_state, record, now)
         else:
             actions.end_without_quorum(chair, session, session_state, now)
@@ -111,8 +117,6 @@ def _hold_session(chair: Actor, session_state: SessionState, record: PaperRecord
     for item in session_state.items:
         if vote := proceedings.find_vote(item.number):
             with refusals.name_item(item.number):
-                early = paper_record_queries.became_due_after(item.purpose, item.subject_id, record.ended_at)
-                require(not early, paper_record_rules.VOTED_TOO_EARLY)
                 _decide_item(chair, session, item, vote, proceedings, now)
     actions.mark_closed(chair, load_session_state(session), record.ended_at, now)
 

@@ -30,8 +30,41 @@ NOT_RECORDABLE = Refusal(
 WRONG_START = Refusal(
     "paper_wrong_start",
     N_("开始时间要在通知的那一天，并且不早于通知的%(starts)s。"),
-    N_("请核对时间。改在别的日子开的会，要重新通知。"),
+    N_("本批次的规则不允许提前或改日开会。时间无误的，请登记为没有召开，重新通知。"),
     422,
+)
+BEFORE_CALL = Refusal(
+    "paper_before_call",
+    N_("开始时间早于发出会议通知的%(starts)s，当时议程尚未公开。"),
+    N_("请核对时间；通知以前议过的事项，须在通知以后重新表决。"),
+    422,
+)
+REASON_NEEDED = Refusal(
+    "paper_reason_needed",
+    N_("会议没有按通知的%(starts)s召开。"),
+    N_("请保留真实时间，并填写“提前或改日的原因”。"),
+    422,
+)
+NOT_MOVED = Refusal(
+    "paper_not_moved",
+    N_("填写了提前或改日的原因，但开始时间既没有提前，也没有改日。"),
+    N_("请填写实际开始时间，或者清空原因。"),
+    422,
+)
+ABSENT_NOT_TOLD = Refusal(
+    "paper_absent_not_told",
+    N_("有%(count)d位成员缺席；提前或改日开会，须事先告知他们。"),
+    N_("已经告知的，请勾选确认；没有告知的，表决无效，须重新开会。"),
+    422,
+)
+OTHER_MEMBERS = Refusal(
+    "paper_other_members",
+    N_("实际开会当天的在任成员与本次会议的名单不一致，无法认定法定人数。"),
+    N_("请去掉当天不在任的人；有在任成员不在名单上的，须重新通知开会。"),
+    422,
+)
+ADDED_LATER = Refusal(
+    "paper_added_later", N_("这项议题在散会以后才列入议程。"), N_("请选“没有表决”，留待下次会议。")
 )
 WRONG_END = Refusal(
     "paper_wrong_end",
@@ -141,6 +174,11 @@ class Proceedings:
 
     attendance: Mapping[int, str]
     votes: Sequence[PaperVote]
+    departure_reason: str = ""
+    """Why the meeting was held early or on another day; empty if it was not."""
+    absent_told: bool = False
+    box_empty: bool = False
+    """Whether an objection box that nobody recorded as checked turned out empty."""
 
     def to_json(self) -> str:
         """Serialise for storage."""
@@ -151,7 +189,13 @@ class Proceedings:
         """Read what `to_json` wrote."""
         data = json.loads(stored)
         attendance = {int(person_id): channel for person_id, channel in data["attendance"].items()}
-        return cls(attendance, [PaperVote(**vote) for vote in data["votes"]])
+        return cls(
+            attendance,
+            [PaperVote(**vote) for vote in data["votes"]],
+            departure_reason=data.get("departure_reason", ""),
+            absent_told=data.get("absent_told", False),
+            box_empty=data.get("box_empty", False),
+        )
 
     def find_vote(self, item: int, target_id: int | None = None) -> PaperVote | None:
         """Return the vote on an item or, with `target_id`, on recusing that member from it."""
@@ -167,9 +211,18 @@ def check_times(
     announced: datetime, started_at: datetime, ended_at: datetime, now: datetime, zone: tzinfo
 ) -> None:
     """Raise `Refused` unless the session was held when its notice said, and is over."""
+    require(is_as_announced(announced, started_at, zone), WRONG_START, starts=announced)
+    check_end(started_at, ended_at, now)
+
+
+def is_as_announced(announced: datetime, started_at: datetime, zone: tzinfo) -> bool:
+    """Return whether a session began on the announced day, and not early."""
     same_day = started_at.astimezone(zone).date() == announced.astimezone(zone).date()
-    in_time = started_at >= announced.replace(second=0, microsecond=0)
-    require(same_day and in_time, WRONG_START, starts=announced)
+    return same_day and started_at >= announced.replace(second=0, microsecond=0)
+
+
+def check_end(started_at: datetime, ended_at: datetime, now: datetime) -> None:
+    """Raise `Refused` unless the session is over and had a plausible length."""
     require(started_at < ended_at <= min(now, started_at + LONGEST_SESSION), WRONG_END)
 
 

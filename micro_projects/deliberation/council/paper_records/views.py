@@ -15,10 +15,11 @@ from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.rules import READERS, WIDTHS
 from micro_projects.community.people.office_queries import load_reset_waits
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
+from micro_projects.deliberation.council.convening.obstacles import DELAYS, find_item_obstacles
 from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.convening.upcoming_motions import NOT_READY
 from micro_projects.deliberation.council.paper_records import actions, queries, rules
+from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
 from micro_projects.deliberation.council.recusals.queries import challenges_in
 from micro_projects.deliberation.council.refusals import NOT_DUE_ANY_MORE
@@ -28,6 +29,7 @@ from micro_projects.deliberation.council.sessions.forms import Reason
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import CHANNELS, MOTION_STATES
 from micro_projects.deliberation.council.sessions.state import load_session_state
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
 from micro_projects.web.access import allow, permit
@@ -49,7 +51,8 @@ def enter_record(code: str) -> ResponseReturnValue:
     permit(get_actor(), "session.enter_record", place.id, place.path)
     session_state = load_session_state(session)
     obstacles = find_item_obstacles(session, session_state.items, context.now())
-    form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id), obstacles)
+    blocked = [number for number, reason in obstacles.items() if reason not in DELAYS]
+    form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id), blocked)
 
     def save(now: datetime) -> None:
         """Store the scan and the record."""
@@ -66,6 +69,7 @@ def enter_record(code: str) -> ResponseReturnValue:
             errors += [
                 stored_messages.format_item_error(vote.item.number, line) for line in format_errors(vote)
             ]
+        started_at = form.started_at.data.replace(tzinfo=ZONE) if form.started_at.data else session.starts_at
         return render_template(
             "deliberation/council/paper/enter.html",
             session=session,
@@ -74,6 +78,10 @@ def enter_record(code: str) -> ResponseReturnValue:
             form=form,
             extra=errors,
             obstacles=obstacles,
+            delays=DELAYS,
+            may_depart=session_queries.is_streamlined(session),
+            is_moved=not rules.is_as_announced(session.starts_at, started_at, ZONE),
+            asks_about_box=needs_box_statement(session_state.items, started_at),
             recordable=session.state in rules.RECORDABLE,
             format_message=stored_messages.format_stored_message,
         )
@@ -124,6 +132,7 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
         place=place,
         session_state=load_session_state(session),
         record=record,
+        departures=list_departures(session.ref) if record and record.confirmed else (),
         results=json.loads(record.results_json) if record else None,
         recordable=session.state in rules.RECORDABLE,
         may_review=record is not None and record.may_be_reviewed_by(get_actor().id),

@@ -64,7 +64,7 @@ WORDS = {
     "forum_participant.pass": N_("抽中后没有按时答复"),
     "forum_participant.take": N_("参加协商会"),
     "minutes.decide_suggestion": N_("处理纪要更正"),
-    "minutes.redraw": N_("重抽纪要签署人"),
+    "minutes.redraw": N_("更换纪要签署人"),
     "minutes.sign": N_("签署纪要"),
     "minutes.suggest": N_("提出纪要更正"),
     "motion.amend": N_("修改动议"),

@@ -27,6 +27,10 @@ def read_agendas(case: VerificationRun) -> Agendas:
             for item in strict_json.get_list(entry.facts, "agenda"):
                 if strict_json.text(item, "purpose") == "proposal.resolve":
                     listed[strict_json.text(item, "code")].add(entry.code)
+    for entry in case.of("departure"):
+        with suppress(strict_json.Malformed):
+            if strict_json.text(entry.facts, "departure") == "meeting_time":
+                starts[entry.code] = strict_json.instant(entry.facts, "started_at")
     for entry in case.of("session.cancelled", "session.unrecorded"):
         starts.pop(entry.code, None)
     return {

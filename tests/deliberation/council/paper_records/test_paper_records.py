@@ -291,7 +291,7 @@ def test_member_listed_as_present_disputes_a_confirmed_record(council, waiting, 
     visits, url = Visits(council.app, council.clock), f"/sessions/{council.code}/disputes"
     visits.sends("council20", f"{url}/new", 403, reason="我没有去")
     visits.presses("council02", url, "/new", reason="那天我在住院")
-    assert "有到会成员提出记录不实" in visits.sees("", f"/sessions/{council.code}/minutes")
+    assert "有成员提出记录不实" in visits.sees("", f"/sessions/{council.code}/minutes")
     assert ["住院" in visits.sees(who, url) for who in ("", "officer")] == [False, True]
     assert find_task_lines(council.as_("officer"), council.now, "session.decide_dispute")
     if outcome == "corrected":

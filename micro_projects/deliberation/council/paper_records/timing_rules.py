@@ -1,0 +1,93 @@
+"""Pure rules for whether a vote on paper came late enough after its proposal's notice (invariant 2)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from micro_projects.deliberation.council.paper_records.rules import VOTED_TOO_EARLY
+from micro_projects.kernel.refusal import N_, Refusal
+
+NOTICE_RUNNING = Refusal(
+    "paper_notice_running",
+    N_("开会时公示期尚未结束，不能表决。"),
+    N_("公示%(notice)s到%(ends)s截止。请核对开会时间；时间无误的，请选“没有表决”，留待下次会议。"),
+)
+OBJECTED = Refusal("paper_objected", N_("这件提案的公示有异议，开会时尚未办结。"), VOTED_TOO_EARLY.next)
+INCOMPLETE = Refusal("paper_incomplete", N_("开会时，这件提案的表决条件尚未齐备。"), VOTED_TOO_EARLY.next)
+NOT_IN_EFFECT = Refusal(
+    "paper_not_in_effect",
+    N_("开会时公示已期满，但意见箱未核对或未到生效时间；本批次的规则要求生效后才表决。"),
+    VOTED_TOO_EARLY.next,
+)
+AWAITS_BOX = Refusal(
+    "paper_awaits_box",
+    N_("意见箱尚未核对。可以照常在纸面上表决；没有异议的，核对后补录即可。"),
+    N_("请社区工作者在公示%(notice)s的页面登记核对意见箱，或者等到%(effective)s，再提交本记录。"),
+)
+AWAITS_EFFECT = Refusal(
+    "paper_awaits_effect",
+    N_("公示已期满，表决名单尚未生效；纸面表决可以稍后补录。"),
+    N_("请在%(effective)s以后再提交本记录，不必重新开会。"),
+)
+BOX_UNCONFIRMED = Refusal(
+    "paper_box_unconfirmed",
+    N_("公示%(notice)s的意见箱没有核对记录。"),
+    N_("请开箱查看：没有异议的，勾选“已查看意见箱”；有异议的，请社区工作者先登记。"),
+    422,
+)
+WAITS = (AWAITS_BOX, AWAITS_EFFECT)
+"""The refusals that only delay the record: the vote itself can stand."""
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingTimes:
+    """When a meeting was to start, and when it was held."""
+
+    announced_at: datetime
+    started_at: datetime
+    ended_at: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Readiness:
+    """When a proposal passed each step before the council's vote."""
+
+    notice: str
+    streamlined: bool
+    ends_at: datetime
+    effective_at: datetime
+    """When the notice took effect, or is expected to."""
+    is_released: bool
+    is_box_unchecked: bool
+    objected_until: datetime | None
+    """When the last objection was closed; the far future while one is open."""
+    complete_at: datetime | None
+    """When the last ballot condition was met; the far future while one is not."""
+    listed_at: datetime | None
+    """When it reached the stage of this vote, if it has."""
+
+    def is_late_for(self, times: MeetingTimes) -> bool:
+        """Return whether the notice had not taken effect by the end of the meeting."""
+        return not self.is_released or self.effective_at > times.ended_at
+
+
+def find_refusal(readiness: Readiness, times: MeetingTimes, now: datetime) -> Refusal | None:
+    """Return why a vote at this meeting cannot be recorded now, if its timing is the cause."""
+    is_late = readiness.is_late_for(times)
+    if times.started_at < readiness.ends_at and (readiness.streamlined or is_late):
+        return NOTICE_RUNNING
+    if not is_late and readiness.listed_at and readiness.listed_at <= times.ended_at:
+        return None
+    if readiness.objected_until and readiness.objected_until > times.started_at:
+        return OBJECTED
+    if readiness.complete_at and readiness.complete_at > times.ended_at:
+        return INCOMPLETE
+    if not readiness.streamlined:
+        return NOT_IN_EFFECT if is_late else VOTED_TOO_EARLY
+    if not readiness.is_released:
+        return AWAITS_BOX if readiness.is_box_unchecked else AWAITS_EFFECT
+    # The list for a meeting may wait for other proposals until just before its announced start.
+    if not is_late and (readiness.listed_at or now) > times.announced_at:
+        return VOTED_TOO_EARLY
+    return None if readiness.listed_at else AWAITS_EFFECT

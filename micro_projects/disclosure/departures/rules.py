@@ -1,0 +1,11 @@
+"""The kinds of departure."""
+
+from micro_projects.kernel.refusal import N_
+
+ENTRY_KIND = "departure"
+KINDS = {
+    "meeting_time": N_("会议提前或改日召开"),
+    "vote_before_effect": N_("公示期满后、生效前表决"),
+    "early_spending": N_("表决通过后、立项前支出"),
+}
+LONGEST_REASON = 200

@@ -1,0 +1,105 @@
+"""Spending between the vote and the approval. It is at the buyer's risk: only an approved project takes a claim."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from datetime import date, datetime
+
+from sqlalchemy import func, select
+
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.disclosure.departures.actions import disclose_departure
+from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosure_actions import to_date_argument
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.services_and_goods.models import DeliveryLine
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+_SPENT_EARLY = N_("项目%(code)s于%(approved)s立项，最早的开支发生在%(day)s，当时已表决通过。")
+_BEFORE_VOTE = Refusal(
+    "spent_before_vote",
+    N_("“%(title)s”的日期是%(day)s，早于表决通过的%(first_day)s。"),
+    N_("请核对日期；表决以前的开支不能报销，请删去这一行。"),
+    422,
+)
+_REASON_NEEDED = Refusal(
+    "early_spending_unexplained",
+    N_("有开支发生在%(day)s，早于立项的%(approved)s。"),
+    N_("请保留真实日期，并填写“立项前支出的原因”。"),
+    422,
+)
+_NOT_EARLY = Refusal(
+    "spending_not_early",
+    N_("填写了立项前支出的原因，但没有早于立项的日期。"),
+    N_("请核对日期，或者清空原因。"),
+    422,
+)
+
+
+def find_vote_time(project: Project) -> datetime | None:
+    """Return when the council met to fund the project, if its rules accept spending from then on."""
+    if project.proposal_id is None or not get_ruleset(project).streamlined:
+        return None
+    query = (
+        select(func.max(CouncilSession.opened_at))
+        .join_from(AgendaItem, CouncilSession, CouncilSession.id == AgendaItem.session_id)
+        .join(Motion, Motion.item_id == AgendaItem.id)
+        .where(AgendaItem.subject_id == project.proposal_id, AgendaItem.purpose == "proposal.resolve")
+        .where(Motion.kind == "main", Motion.state == "carried")
+    )
+    return db.session.scalar(query)
+
+
+def find_vote_day(project: Project) -> date | None:
+    """Return the first day of accepted early spending, if there is one."""
+    voted_at = find_vote_time(project)
+    return voted_at.astimezone(ZONE).date() if voted_at else None
+
+
+def allows_early(project: Project, day: date, title: str) -> bool:
+    """Return whether a purchase's receipt or delivery falls between the vote and the approval.
+
+    Raises `Refused` if such spending is accepted but this precedes the vote.
+    """
+    voted_on = find_vote_day(project) if project.purchase and day < _get_approval_day(project) else None
+    if voted_on:
+        require(
+            voted_on <= day, _BEFORE_VOTE, title=title, day=day.isoformat(), first_day=voted_on.isoformat()
+        )
+    return voted_on is not None
+
+
+def disclose_early_spending(
+    by: Actor, project: Project, days: Iterable[date], reason: str, now: datetime
+) -> bool:
+    """Return whether one of these days or a delivery precedes the approval, and disclose that unless it is known."""
+    delivered = select(DeliveryLine.delivered_on).where(DeliveryLine.project_id == project.id)
+    approved_on = _get_approval_day(project)
+    spent_on = min([approved_on, *days, *db.session.scalars(delivered)])
+    voted_on = find_vote_day(project) if spent_on < approved_on else None
+    if voted_on is None:
+        return False
+    day = to_date_argument(spent_on)
+    if any(json.loads(known.facts_json or "{}").get("day") == day for known in list_departures(project.ref)):
+        return True
+    require(reason.strip(), _REASON_NEEDED, day=spent_on.isoformat(), approved=approved_on.isoformat())
+    summary = build_message(_SPENT_EARLY, code=project.code, approved=to_date_argument(approved_on), day=day)
+    dates = {"approved_on": approved_on, "spent_on": spent_on, "voted_on": voted_on}
+    facts = {name: value.isoformat() for name, value in dates.items()}
+    disclose_departure(by, project, "early_spending", summary, now, reason=reason, facts=facts)
+    return True
+
+
+def explain_claim(by: Actor, project: Project, days: Iterable[date], reason: str, now: datetime) -> None:
+    """Disclose a claim's early spending. Raises `Refused` if it lacks a reason, or has one but is not early."""
+    require(disclose_early_spending(by, project, days, reason, now) or not reason, _NOT_EARLY)
+
+
+def _get_approval_day(project: Project) -> date:
+    return project.born_at.astimezone(ZONE).date()

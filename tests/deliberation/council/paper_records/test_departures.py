@@ -1,0 +1,196 @@
+"""A moved meeting, an unticked objection box and an early receipt are disclosed instead of refused."""
+
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from builders import resolving
+from builders.objections import Objecting, latest_notice
+from builders.open_discussion import DiscussedBatch
+from builders.page_navigation import Person
+from builders.pictures import picture
+from builders.projects import SUPERVISOR, Works
+from builders.purchases import ProjectForms
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.places.queries import community
+from micro_projects.cycles.presets import build_ruleset
+from micro_projects.deliberation.council.convening.actions import convene
+from micro_projects.deliberation.council.sessions.queries import members
+from micro_projects.demo.visitor import Stuck
+from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
+from micro_projects.ops.doctor import examine
+from micro_projects.portal.task_queries import list_own_steps
+from micro_projects.reports.dossier.queries import load_sections
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import begin_write
+
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
+
+HOUR = timedelta(hours=1)
+DAY = timedelta(days=1)
+MOVED = {"departure_reason": "活动室<b>停电</b>", "absent_told": "y"}
+
+
+class Meeting:
+    """A meeting called, while D2 runs, to fund one small proposal."""
+
+    def __init__(self, batch, delay=timedelta()):
+        self.batch = batch
+        self.proposal = batch.review()
+        batch.close_window()
+        batch.clear_notice(self.proposal, "D1")
+        batch.meet_conditions(self.proposal)
+        batch.go_to(batch.now + 5 * DAY)
+        batch.summarise()
+        self.notice = latest_notice(self.proposal, "D2")
+        self.announced = self.notice.gate_confirmed_at + 7 * HOUR + delay
+        with begin_write() as now:
+            self.session = convene(
+                batch.as_("moderator"), community("FT-LH"), self.announced, "三楼议事厅", now
+            )
+        self.url = f"/sessions/{self.session.code}"
+
+    def enter(self, started_at, status=200, **fields):
+        attendees = {self.batch.as_(f"council{number:02}").id for number in range(1, 17)}
+        sitting = members(self.session.place_id, started_at.date())
+        fields |= {
+            "started_at": f"{started_at.astimezone(ZONE):%Y-%m-%dT%H:%M}",
+            "ended_at": f"{started_at.astimezone(ZONE) + HOUR:%Y-%m-%dT%H:%M}",
+            "present": [member.token for member in sitting if member.person_id in attendees],
+            "scan": (BytesIO(picture(size=(200, 280))), "record.jpg"),
+        }
+        return (
+            Person(self.batch.app, "moderator").press(f"{self.url}/paper", "提交记录", status, **fields).text
+        )
+
+    def confirm(self):
+        member = Person(self.batch.app, "council02")
+        member.press(member.follow("/desk", "核对纸面记录"), "核对无误，确认")
+        self.batch.council.tick()
+
+    def send(self, login, tail, status=303, **fields):
+        return Objecting(self.batch).sends(login, self.url + tail, status, **fields)
+
+    def list_steps(self, login):
+        return {step.name: step for step in list_own_steps(self.batch.as_(login), self.batch.now)}
+
+
+@pytest.fixture
+def batch(app, clock, founded, inside):
+    return DiscussedBatch(app, clock, founded).begin(build_ruleset())
+
+
+def test_unticked_box_early_start_and_early_receipt_reach_report_dossier_and_verifier(batch, tmp_path):
+    meeting = Meeting(batch)
+    known_findings = examine(batch.app)
+    assert 'value="三楼议事厅"' in batch.read("moderator", "/c/FT-LH/sessions/new")
+    started_at = meeting.announced - timedelta(minutes=10)
+    batch.go_to(meeting.announced + 2 * HOUR)
+    assert "登记核对意见箱，或者等到" in meeting.enter(started_at, 409, **MOVED)
+    assert (
+        meeting.list_steps("moderator")["session.enter_record"].not_before
+        == meeting.notice.gate_unconfirmed_at
+    )
+    batch.clear_notice(meeting.proposal, "D2")
+    batch.go_to(meeting.announced + 11 * DAY)
+    assert "请开箱查看" in meeting.enter(started_at, 422, **MOVED)
+    meeting.enter(started_at, box_empty="y", **MOVED)
+    assert list_departures(meeting.session.ref) == []
+    meeting.confirm()
+    batch.clear_notice(meeting.proposal, "D3")
+    batch.approve(meeting.proposal)
+
+    works = Works(batch.app, batch.clock, batch.founded, code=meeting.proposal.code)
+    works.seat(SUPERVISOR)
+    forms = ProjectForms(works)
+    voted_on = started_at.astimezone(ZONE).date()
+    early = {"receipts-0-issued_on": str(voted_on), "lines-0-delivered_on": str(voted_on + DAY)}
+    for fields, message in (
+        (early, "请保留真实日期"),
+        ({"lines-0-delivered_on": str(voted_on)}, "请保留真实日期"),
+        ({"receipts-0-issued_on": str(voted_on - DAY), "early_reason": "赶在节前"}, "早于表决通过"),
+        ({"early_reason": "赶在节前"}, "没有早于立项的日期"),
+    ):
+        with pytest.raises(Stuck, match=message):
+            forms.record_purchase(**fields)
+    forms.record_purchase(early_reason="赶在节前", **early)
+
+    assert resolving.recount_votes(batch.council, tmp_path) == (1, 1, [])
+    assert [finding for finding in examine(batch.app) if finding not in known_findings] == []
+    reader = Person(batch.app, "resident01")
+    for url in (meeting.url, f"{meeting.url}/minutes", "/reports/FT-LH/2026/disclosures"):
+        page = reader.open(url)
+        assert "活动室&lt;b&gt;停电" in page.html
+        assert "18:50" in page.text
+        assert "表决有效" in page.text
+    assert "与计划不符3项" in page.text
+    assert "赶在节前" in page.text
+    workbook = load_workbook(BytesIO(reader.client.get("/reports/FT-LH/2026/disclosures.xlsx").data))
+    assert list(workbook["与计划不符事项"].values)[-1][-1] == "赶在节前"
+    kinds = [entry.kind for section in load_sections(works.project).values() for entry in section.entries]
+    assert kinds.count("departure") == 3
+    assert reader.client.get(f"{meeting.url}/minutes.pdf").status_code == 200
+
+
+def test_meeting_on_an_earlier_day_needs_a_reason_and_an_absent_members_dispute_holds_approval(
+    batch, tmp_path
+):
+    meeting = Meeting(batch, delay=20 * DAY)
+    batch.clear_notice(meeting.proposal, "D2")
+    started_at = batch.now + HOUR
+    batch.go_to(started_at + 2 * HOUR)
+    assert "补录提前召开的会议" in batch.read("moderator", meeting.url)
+    assert "请保留真实时间" in meeting.enter(started_at, 422)
+    assert "5位成员缺席" in meeting.enter(started_at, 422, departure_reason="停电")
+    assert "议程尚未公开" in meeting.enter(meeting.session.convened_at - DAY, 422, **MOVED)
+    assert "公示期尚未结束" in meeting.enter(meeting.notice.ends_at - HOUR / 2, 409, **MOVED)
+    assert "停电" in meeting.enter(started_at, **MOVED)
+    batch.council.tick()
+    assert meeting.session.starts_at == meeting.announced
+    meeting.confirm()
+    assert meeting.session.starts_at == started_at
+    assert resolving.recount_votes(batch.council, tmp_path) == (1, 1, [])
+
+    assert "记录称已事先告知您" in batch.read("council20", "/letters")
+    meeting.send("resident01", "/disputes/new", 403, reason="没有人告诉我")
+    meeting.send("council20", "/disputes/new", reason="没有人告诉我")
+    batch.clear_notice(meeting.proposal, "D3")
+    with pytest.raises(Refused) as refused:
+        batch.approve(meeting.proposal)
+    assert refused.value.refusal.code == "vote_disputed"
+    assert "proposal.decide" not in meeting.list_steps("officer")
+    batch.go_to(batch.now + 30 * DAY)
+    meeting.send("officer", "/disputes/decide", outcome="stands", answer="群里有本人的回复。")
+    assert meeting.list_steps("officer")["proposal.decide"].due > batch.now
+    batch.approve(meeting.proposal)
+    assert meeting.proposal.state == "approved"
+
+
+def test_officer_who_attended_a_late_meeting_can_only_concede_a_new_vote(batch):
+    meeting = Meeting(batch)
+    batch.clear_notice(meeting.proposal, "D2")
+    batch.go_to(meeting.announced + 8 * DAY)
+    assert "清空原因" in meeting.enter(meeting.announced, 422, **MOVED)
+    meeting.enter(meeting.announced + 7 * DAY, **MOVED)
+    meeting.confirm()
+    meeting.send("council20", "/disputes/new", reason="没有人告诉我")
+    with begin_write() as now:
+        for holder in people_queries.holders(meeting.session.path, now, ("officer", "district")):
+            for holding in db.session.query(RoleHolding).filter_by(person_id=holder.person_id):
+                holding.person_id = batch.as_("council03").id
+    assert "session.decide_dispute" in meeting.list_steps("council03")
+    meeting.send("council03", "/disputes/decide", 403, outcome="stands", answer="我在场。")
+    meeting.send("council03", "/disputes/decide", outcome="void", answer="确实漏了。")
+    assert meeting.proposal.state == "on_ballot"
+
+
+def test_objection_found_in_the_box_after_the_meeting_cancels_its_vote(batch):
+    meeting = Meeting(batch)
+    batch.go_to(meeting.announced + 2 * HOUR)
+    Objecting(batch).letter(meeting.notice, meeting.proposal.code)
+    assert "开会时尚未办结" in meeting.enter(meeting.announced, 409, **{"item-1-motion": "main"})
