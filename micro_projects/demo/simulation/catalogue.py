@@ -9,6 +9,7 @@ from random import Random
 
 from micro_projects.demo.simulation import (
     clerical_mishaps,
+    departure_mishaps,
     handover_mishaps,
     post_mishaps,
     procedure_mishaps,
@@ -26,6 +27,9 @@ MISHAPS = (
     Mishap("postponed_session", "session.convene", procedure_mishaps.postpone_session, 3),
     Mishap("postponed_item", "session.enter_record", procedure_mishaps.postpone_item, 3),
     Mishap("lost_vote", "session.enter_record", procedure_mishaps.lose_vote, 4),
+    Mishap("moved_meeting", "session.enter_record", departure_mishaps.move_meeting, 3),
+    Mishap("unticked_box", "notice.check_box .*-D2", departure_mishaps.forget_box),
+    Mishap("early_receipt", "project.purchase", departure_mishaps.buy_before_approval, 2),
     Mishap("leave", _ANY_WORK, procedure_mishaps.take_leave, 110),
     Mishap("resignation", _ANY_WORK, procedure_mishaps.resign_office, 110),
     Mishap("reelection", "payment.release", handover_mishaps.reelect_council, 2),

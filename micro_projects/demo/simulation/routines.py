@@ -65,6 +65,7 @@ _ANSWERS: dict[str, Answers] = {
     "session.convene": {"venue": VENUE},
     "session.decide_in_office": {"choice": ANYTHING},
     "session.enter_number": {"number": "352614"},
+    "session.enter_record": {"box_empty": "y"},
 }
 
 
