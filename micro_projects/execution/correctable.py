@@ -1,10 +1,12 @@
-"""What can be corrected in a project: its title, and its contract or receipts."""
+"""What can be corrected in a project: its title or description, its contract or receipts, and its delivery."""
 
 from __future__ import annotations
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure.corrections.records import Correctable
 from micro_projects.execution.contracts.correctable import list_contract_records
+from micro_projects.execution.milestones.correctable import list_delivery_records
+from micro_projects.execution.project.correctable import list_description_records
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.correctable import list_receipt_records
 from micro_projects.extensions import db
@@ -18,4 +20,5 @@ def list_project_records(subject: SubjectRow) -> list[Correctable]:
     proposal = db.session.get(Proposal, project.proposal_id or 0)
     proposals = [proposal] if proposal and proposal.is_public else []
     papers = list_receipt_records(project) if project.purchase else list_contract_records(project)
-    return [build_title([project, *proposals], "projects.project"), *papers]
+    title = build_title([project, *proposals], "projects.project")
+    return [title, *list_description_records(project), *papers, *list_delivery_records(project)]

@@ -23,6 +23,7 @@ from micro_projects.execution.milestones import timeline as milestone_timeline
 from micro_projects.execution.next_steps.buttons import list_optional_links, list_resident_actions
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import page_queries, rules, summary
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.news import list_news
@@ -81,7 +82,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "headline": summary.build_headline(page, percent_done, now.astimezone(ZONE).date()),
         "cost_sentence": summary.describe_cost(page),
         "stages": summary.build_stage_line(project.state, project.kind),
-        "approved_text": redact_version(version) if version else None,
+        "approved_text": apply_description(project, redact_version(version)) if version else None,
         "news": list_news(project),
         "following": actor is not None and follows(actor.id, project.id),
         "plan": plan,

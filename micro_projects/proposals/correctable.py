@@ -13,12 +13,13 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.notices.correctable import list_retitled_notices
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.procedure import UNSCREENED
@@ -28,6 +29,9 @@ from micro_projects.web.i18n.messages import build_message
 
 ANNOTATED = N_("更正后的标题是加注，已经审查、表决的文本和它的校验值不变。")
 RETITLED = N_("您的提案%(code)s的标题已由工作人员更正，请看一看。")
+TITLE_HIDDEN = Refusal(
+    "title_hidden", N_("提案已隐藏，不能单独更正标题。"), N_("立项以后，请为项目补写公开说明。")
+)
 
 
 @dataclass
@@ -50,6 +54,10 @@ class Title(Correctable):
     def list_fields(self) -> Sequence[Field]:
         """Return the title."""
         return [Field("title", N_("标题"), "line", self.rows[0].title, max_length=LONGEST_TITLE)]
+
+    def find_obstacle(self) -> Refusal | None:
+        """Refuse while the proposal is hidden: its mask would cover the new title too."""
+        return TITLE_HIDDEN if self._proposal is not None and self._proposal.title == HIDDEN else None
 
     def is_own_draft(self, by: Actor) -> bool:
         """Return whether `by` typed the proposal, and nobody has seconded or screened it."""

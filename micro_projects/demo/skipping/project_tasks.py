@@ -11,10 +11,12 @@ from sqlalchemy import select
 from micro_projects.demo import executing, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
+from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.description_queries import lacks_description
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -45,6 +47,22 @@ def _load_work(community: Community, project: Project) -> Work:
     elif project.purchase and (contract := project_queries.contract(project.id)):
         work.contractor = community.get_login(contract.by_id)
     return work
+
+
+def plan_descriptions(community: Community) -> Iterator[Task]:
+    """Write and confirm a public description for each project whose proposal is hidden."""
+    for project in community.list_rows(Project, lacks_description()):
+        code = project.code
+        url = f"/corrections/{code}"
+        if pending := next((row for row in list_pending(code) if row.kind == "description"), None):
+            yield community.plan_form(code, "finance", url, f"/{pending.number}", choice="confirm")
+        else:
+            texts = {
+                "new-title": "社区便民项目",
+                "new-wish": "按议事会通过的方案实施。",
+                "new-location": "本社区公共区域",
+            }
+            yield community.plan_form(code, "worker1", f"{url}/description/1", reason="提案已隐藏。", **texts)
 
 
 def plan_supervisors(community: Community) -> Iterator[Task]:

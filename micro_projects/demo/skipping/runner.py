@@ -56,6 +56,7 @@ PROGRESS: Sequence[Planner] = (
     proposal_tasks.plan_opinions,
     council_tasks.plan_summaries,
     council_tasks.plan_convening,
+    project_tasks.plan_descriptions,
     project_tasks.plan_supervisors,
     project_tasks.plan_findings,
     project_tasks.plan_payments,

@@ -19,7 +19,7 @@ from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.corrections import clerical_rules, queries, rules
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.records import TEXT_TYPES, Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.disclosure.corrections.values import decode_value, describe_change, encode_value
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.models import LogEntry
@@ -102,22 +102,27 @@ def confirm_correction(by: Actor, correction: Correction, now: datetime) -> None
     require(correction.decided_at is None, rules.DECIDED)
     require_second_person(by, correction, subject.path, now)
     record = require_found(_find_record(correction), rules.OUTDATED)
-    require(record.record_id == correction.record_id, rules.OUTDATED)
     require(by.id not in record.list_interested(), rules.SECOND_PERSON)
+    edit = load_edit(correction, record, now)
+    assessment = record.assess(edit, now)
+    require(by.holds(assessment.confirmers, subject.path), rules.OUTDATED)
+    _write_audit_entry(by, "correction.confirm", correction, now)
+    _apply_correction(by, correction, record, edit, assessment, now)
+    message = build_message(CONFIRMED, code=record.code)
+    inbox.send_notification([edit.requester.id], message, f"/corrections/{record.code}", now)
+
+
+def load_edit(correction: Correction, record: Correctable, now: datetime) -> Edit:
+    """Return what a pending correction asks for. Raises `Refused` if its record or requester has changed since."""
+    require(record.record_id == correction.record_id, rules.OUTDATED)
     fields = _load_fields(record)
     values = {}
     for name, (old, new) in json.loads(correction.changes).items():
         require(name in fields and encode_value(fields[name].value) == old, rules.OUTDATED)
         values[name] = decode_value(fields[name], new)
     requester = require_found(people_queries.actor(correction.requested_by, now), rules.OUTDATED)
-    require(requester.holds(record.roles, subject.path), rules.OUTDATED)
-    edit = Edit(values, correction.reason, requester, is_clerical=False)
-    assessment = record.assess(edit, now)
-    require(by.holds(assessment.confirmers, subject.path), rules.OUTDATED)
-    _write_audit_entry(by, "correction.confirm", correction, now)
-    _apply_correction(by, correction, record, edit, assessment, now)
-    message = build_message(CONFIRMED, code=record.code)
-    inbox.send_notification([requester.id], message, f"/corrections/{record.code}", now)
+    require(requester.holds(record.roles, record.subject.path), rules.OUTDATED)
+    return Edit(values, correction.reason, requester, is_clerical=False)
 
 
 def decline_correction(by: Actor, correction: Correction, note: str, now: datetime) -> None:
@@ -157,7 +162,7 @@ def _load_fields(record: Correctable) -> dict[str, Field]:
 
 def _is_clerical(record: Correctable, fields: Mapping[str, Field], values: Mapping[str, Any]) -> bool:
     checked = queries.load_checked_texts(record)
-    return all(
+    return record.allows_clerical and all(
         fields[name].type == "photo"
         or (
             fields[name].type in ("line", "text")
@@ -214,13 +219,14 @@ def _apply_correction(
     record.apply(by, edit, now)
     db.session.flush()
     changes = json.loads(correction.changes)
-    kept = {name: pair for name, pair in changes.items() if fields[name].type not in TEXT_TYPES}
+    # What identifies a document stays, so that no redaction frees it for a second claim.
+    kept = {name: pair for name, pair in changes.items() if fields[name].type not in ("line", "text")}
     correction.decided_at = now
     correction.changes = json.dumps(kept)
     correction.reason = ""
     db.session.flush()
-    for copy, values in copies:
-        copy_edit = replace(edit, values=values)
+    for copy, values in (*copies, *record.list_outdated(edit)):
+        copy_edit = replace(edit, values=values, follows_source=True)
         outcome = copy.assess(copy_edit, now)
         _apply_correction(by, _store_correction(copy, copy_edit, outcome, now), copy, copy_edit, outcome, now)
 
@@ -234,7 +240,12 @@ def _disclose_correction(
     people = [edit.requester] if edit.is_clerical else [edit.requester, by]
     return disclose(
         rules.ENTRY_KIND,
-        build_message(CORRECTED, code=record.code, record=record.label, effects=list(assessment.effects)),
+        build_message(
+            record.announcement or CORRECTED,
+            code=record.code,
+            record=record.label,
+            effects=list(assessment.effects),
+        ),
         place_id=record.subject.place_id,
         path=record.subject.path,
         at=now,

@@ -7,7 +7,16 @@ from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import BooleanField, DateField, RadioField, SelectChoice, StringField, TextAreaField
+from wtforms import (
+    BooleanField,
+    DateField,
+    IntegerField,
+    RadioField,
+    SelectChoice,
+    StringField,
+    TextAreaField,
+)
+from wtforms.validators import NumberRange
 
 from micro_projects.community.files.forms import PhotoField, UploadField
 from micro_projects.disclosure.corrections import rules
@@ -31,7 +40,7 @@ class DecideCorrectionForm(Form):
     note = StringField(_l("退回的原因"), [at_most(rules.MAX_REASON)])
 
 
-def build_correction_form(fields: Sequence[Field], *, is_draft: bool) -> Any:
+def build_correction_form(fields: Sequence[Field], *, is_draft: bool, allows_clerical: bool = True) -> Any:
     """Return a form with the current values filled in. An unpublished record needs no reason."""
     inputs = {PREFIX + field.name: _build_input(field) for field in fields}
     if not is_draft:
@@ -40,7 +49,7 @@ def build_correction_form(fields: Sequence[Field], *, is_draft: bool) -> Any:
             [required(), at_most(rules.MAX_REASON), reject_personal_numbers],
             description=_("和原来的、更正后的内容一起公开。"),
         )
-        if any(field.type in ("line", "text") for field in fields):
+        if allows_clerical and any(field.type in ("line", "text") for field in fields):
             inputs["is_material"] = BooleanField(_("改的字虽少，但意思变了，请第二个人确认"))
     return type("CorrectionForm", (Form,), inputs)()
 
@@ -54,6 +63,11 @@ def _build_input(field: Field) -> Any:
             return (field.input_class or UploadField)(label)
         case "flag":
             return BooleanField(label, default=field.value)
+        case "choice":
+            choices = [SelectChoice(value, _(name)) for value, name in field.choices]
+            return RadioField(label, [required()], choices=choices, default=field.value)
+        case "count":
+            return IntegerField(label, [required(), NumberRange(1, rules.MAX_COUNT)], default=field.value)
         case "date":
             return DateField(label, [required()], default=field.value)
         case "money":  # an optional amount may be zero

@@ -11,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class Correction(Base):
-    """A correction (更正). Once it is decided, its texts are kept only in the log, where they can be redacted."""
+    """A correction (更正). Once it is decided, its prose is kept only in the log, where it can be redacted."""
 
     __tablename__ = "correction"
     __table_args__ = (

@@ -77,7 +77,7 @@ def list_pending(code: str) -> Sequence[Correction]:
 
 def list_published(code: str, *kinds: str) -> list[PublishedCorrection]:
     """Return the corrections of these kinds, or of all, in the order in which they took effect; one query."""
-    return _load_published(Correction.code == code, *([Correction.kind.in_(kinds)] if kinds else []))
+    return load_published(Correction.code == code, *([Correction.kind.in_(kinds)] if kinds else []))
 
 
 def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
@@ -86,7 +86,7 @@ def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
         return []
     return [
         published
-        for published in _load_published(
+        for published in load_published(
             Correction.subject_id == subject.cycle_id, Correction.kind == "notice"
         )
         if any(
@@ -96,7 +96,8 @@ def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
     ]
 
 
-def _load_published(*conditions: ColumnElement[bool]) -> list[PublishedCorrection]:
+def load_published(*conditions: ColumnElement[bool]) -> list[PublishedCorrection]:
+    """Return the matching corrections that took effect, in that order; one query."""
     query = (
         select(Correction, Log.code, LogEntry, ContentPart)
         .select_from(Correction)

@@ -22,13 +22,13 @@ FILE_TYPES = ("photo", "file")
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """A correctable value: a string, `Money`, a date, a bool or a file's id."""
+    """A correctable value: a string, `Money`, a count, a date, a bool or a file's id."""
 
     name: str
     """What follows a colon is not published."""
     label: str
     """A message id."""
-    type: Literal["line", "text", "code", "money", "date", "flag", "photo", "file"]
+    type: Literal["line", "text", "code", "money", "count", "date", "flag", "choice", "photo", "file"]
     value: Any
     about: str = ""
     """Whose value it is, where several fields share a label."""
@@ -40,6 +40,8 @@ class Field:
     """Whether it only follows from other fields, and so is not on the form."""
     input_class: Callable[[str], object] | None = None
     """The form field for a file that needs more than an ordinary upload."""
+    choices: tuple[tuple[str, str], ...] = ()
+    """Each option's value and message id."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +52,8 @@ class Edit:
     reason: str
     requester: Actor
     is_clerical: bool
+    follows_source: bool = False
+    """Whether it only carries over the correction of another record."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +76,10 @@ class Correctable(ABC):
     roles: ClassVar[frozenset[str]]
     """Who may ask for a correction."""
     hint: ClassVar[str] = ""
+    announcement: ClassVar[str] = ""
+    """The message id of its log entry, if "was wrong and is corrected" would mislead."""
+    allows_clerical: ClassVar[bool] = True
+    """Whether one person may mend a typo or replace a photo."""
 
     subject: SubjectRow
     code: str
@@ -117,6 +125,14 @@ class Correctable(ABC):
     def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
         """Return the records that repeat the wrong value, each with its new values."""
         return ()
+
+    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
+        """Return, once the edit is applied, the records that were computed from the wrong value."""
+        return ()
+
+    def describe_disagreement(self) -> Sentence | None:
+        """Return how an earlier correction left it at odds with its source, if one did."""
+        return None
 
     def follow_redaction(self, now: datetime) -> None:
         """Refresh text stored outside the log, after a correction's entry was redacted or restored."""

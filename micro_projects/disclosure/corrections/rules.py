@@ -11,9 +11,10 @@ ENTRY_KIND = "correction"
 SUMMARY = "summary"
 """The field name of a notice's opening sentence. Its other fields are named by their path in its facts."""
 MAX_REASON = 500
+MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3
 MONEY_RECORDS = frozenset({"contract", "receipt"})
-"""Any of their fields can move money: a date decides a penalty, and a new number frees a receipt for reuse."""
+"""Any of their fields can move money: a date decides a penalty, and a new number frees an unpaid receipt."""
 STAFF = frozenset({"worker", "officer", "moderator", "finance", "affairs", "district"})
 
 NO_RECORD = Refusal(

@@ -12,16 +12,24 @@ from typing import Any, NamedTuple
 from flask import g, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
+from micro_projects.community.files.previews import show_photo
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.corrections import actions, queries, rules
 from micro_projects.disclosure.corrections.forms import PREFIX, DecideCorrectionForm, build_correction_form
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.records import FILE_TYPES, TEXT_TYPES, Correctable, Field
+from micro_projects.disclosure.corrections.records import (
+    FILE_TYPES,
+    TEXT_TYPES,
+    Assessment,
+    Correctable,
+    Field,
+)
 from micro_projects.disclosure.corrections.values import decode_value, describe_change, encode_value
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.notices import display as notice_display
@@ -31,15 +39,17 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refusal, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_line, clean_paragraphs
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.i18n.messages import translate_message
+from micro_projects.web.i18n.messages import Sentence, translate_message
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 
+@unpacks_until("obstacle")
 class PendingCorrection(NamedTuple):
     """A correction that waits, as staff see it."""
 
@@ -49,6 +59,11 @@ class PendingCorrection(NamedTuple):
     files: list[File]
     obstacle: str
     """Why the viewer cannot confirm it."""
+    replaced: Sequence[File | None] = ()
+    """The present file for each of `files`."""
+    effects: Sequence[Sentence] = ()
+    refusal: str = ""
+    """Why it can only be declined."""
 
 
 @bp.get("/corrections/<code>")
@@ -70,7 +85,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
         raise Refused(obstacle)
     fields = _list_inputs(record)
     is_draft = record.is_own_draft(by)
-    form = build_correction_form(fields, is_draft=is_draft)
+    form = build_correction_form(fields, is_draft=is_draft, allows_clerical=record.allows_clerical)
 
     def save(at: datetime) -> str:
         current = queries.get_record(code, kind, number)  # as it is under the write lock
@@ -79,14 +94,14 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
         reason = form.data.get("reason") or ""
         is_material = bool(form.data.get("is_material"))
         correction = actions.request_correction(by, current, values, reason, at, is_material=is_material)
-        if correction is None or not correction.accepted:
+        if correction is None:
             changed = [field for field in fields if values[field.name] != field.value]
             g.preview_table = fact_layout.build_changes_table(
                 [describe_change(field, values[field.name]) for field in changed]
             )
-        if correction is None:
             return url_for(current.page.endpoint, **current.page.args)
         if not correction.accepted:
+            g.preview_table = fact_layout.build_changes_table(_present_pending(correction, [current]).changes)
             add_warning(_describe_wait(correction))
         return url_for("notices.show_corrections", code=code)
 
@@ -99,6 +114,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
             others=[other for other in _filter_offered(records) if other is not record],
             form=form,
             is_draft=is_draft,
+            photos=_load_current_photos(fields),
             extra=format_refusal_lines(refused),
             translate=translate_message,
         )
@@ -133,12 +149,19 @@ def may_correct(path: str, roles: Sequence[str] = ("worker", "officer", "moderat
 
 def _find_title(records: Sequence[Correctable]) -> str:
     """Return the title of the proposal or project that the records belong to, if any."""
-    record = queries.pick_record(records, "title", 1)
+    record = queries.pick_record(records, "description", 1) or queries.pick_record(records, "title", 1)
     return str(record.list_fields()[0].value) if record else ""
 
 
 def _list_inputs(record: Correctable) -> list[Field]:
     return [field for field in record.list_fields() if not field.derived]
+
+
+def _load_current_photos(fields: Sequence[Field]) -> dict[str, File]:
+    """Return the photo that each upload field would replace, by the form field's name."""
+    names = {field.value: PREFIX + field.name for field in fields if field.type == "photo" and field.value}
+    files = db.session.scalars(select(File).where(File.id.in_(names))) if names else ()
+    return {names[file.id]: file for file in files}
 
 
 def _compute_version(fields: Sequence[Field]) -> int:
@@ -152,7 +175,10 @@ def _read_value(record: Correctable, field: Field, form_field: Any, at: datetime
             return field.value
         subject = record.subject
         owner = Subject(subject.kind, subject.id), subject.place_id, subject.path
-        return attach_file(get_actor(), form_field.prepared, *owner, field.label, at, public=False).id
+        file = attach_file(get_actor(), form_field.prepared, *owner, field.label, at, public=False)
+        if field.type == "photo":
+            show_photo(file)
+        return file.id
     if field.type not in TEXT_TYPES:
         return form_field.data or ZERO if field.type == "money" else form_field.data
     typed = form_field.data or ""
@@ -174,7 +200,13 @@ def _describe_wait(correction: Correction) -> str:
 def _present_pending(correction: Correction, records: Sequence[Correctable]) -> PendingCorrection:
     record = queries.pick_record(records, correction.kind, correction.record_number)
     stored = json.loads(correction.changes)
-    fields = [field for field in (record.list_fields() if record else ()) if field.name in stored]
+    fields = record.list_fields() if record else ()
+    assessment, refusal = _assess_pending(correction, record)
+    values = {
+        field.name: decode_value(field, stored[field.name][1]) for field in fields if field.name in stored
+    }
+    values |= assessment.derived
+    file_ids = [stored[field.name] for field in fields if field.name in stored and field.type in FILE_TYPES]
     obstacle = ""
     try:
         actions.require_second_person(get_actor(), correction, records[0].subject.path, now())
@@ -182,11 +214,23 @@ def _present_pending(correction: Correction, records: Sequence[Correctable]) -> 
         obstacle = format_refusal(refused)
     return PendingCorrection(
         correction,
-        people_queries.names([correction.requested_by])[correction.requested_by],
-        [describe_change(field, decode_value(field, stored[field.name][1])) for field in fields],
-        [db.session.get_one(File, stored[field.name][1]) for field in fields if field.type in FILE_TYPES],
-        obstacle,
+        requester=people_queries.names([correction.requested_by])[correction.requested_by],
+        changes=[describe_change(field, values[field.name]) for field in fields if field.name in values],
+        files=[db.session.get_one(File, new) for _old, new in file_ids],
+        obstacle=obstacle,
+        replaced=[db.session.get(File, old) if old else None for old, _new in file_ids],
+        effects=assessment.effects,
+        refusal=refusal,
     )
+
+
+def _assess_pending(correction: Correction, record: Correctable | None) -> tuple[Assessment, str]:
+    """Return what confirming would bring about now, or else why it would be refused."""
+    try:
+        record = require_found(record, rules.OUTDATED)
+        return record.assess(actions.load_edit(correction, record, now()), now()), ""
+    except Refused as refused:
+        return Assessment(), format_refusal(refused)
 
 
 def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | None = None) -> str:
@@ -205,6 +249,7 @@ def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | No
         records=records,
         subject_title=_find_title(records),
         offered=_filter_offered(records),
+        disagreements=[found for record in records if history and (found := record.describe_disagreement())],
         waiting=waiting,
         pending={row.number: _present_pending(row, records) for row in waiting if is_staff},
         history=sorted(history, key=lambda row: (row.entry.log_id, row.entry.index), reverse=True),

@@ -38,6 +38,8 @@ PERIOD = frozenset({"notice", "period"})
 # In short mode, a list of more than `LONG` values is cut to its first `BEGINNING`.
 LONG = 300
 BEGINNING = 20
+_FILE_FIELDS = ("photo", "file_id", "scan")
+"""The correctable fields whose published values are the hashes of files."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,13 +146,22 @@ def build_changes_table(changes: Sequence[Mapping[str, Any]]) -> Table:
     rows = [
         [
             FormattedFact(f"{change.get('field_of', '')} {_(change['field_label'])}".strip()),
-            *(_format_cell(key, change[key]) for key in ("old_value", "new_value")),
+            *(_format_changed_value(change, key) for key in ("old_value", "new_value")),
         ]
         for change in changes
     ]
     return Table(
         label("changes"), [(label(key), "text") for key in ("field_label", "old_value", "new_value")], rows
     )
+
+
+def _format_changed_value(change: Mapping[str, Any], key: str) -> FormattedFact | None:
+    """Format a correction's old or new value. It is never styled as a hash, which would fold its column away."""
+    name = change.get("field")
+    if name in _FILE_FIELDS and change.get(key) != "":  # a dossier leaves out the files' hashes
+        return FormattedFact(_("原文件") if key == "old_value" else _("已换为新文件"))
+    fact = _format_cell("kind" if name == "kind" else key, change.get(key))
+    return FormattedFact(fact.text) if fact and fact.kind == "hash" else fact
 
 
 def _format_return(facts: Mapping[str, Any]) -> FormattedFact | None:

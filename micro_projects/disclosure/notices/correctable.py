@@ -21,14 +21,14 @@ from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.facts.key_types import LABELS, LONG
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
-from micro_projects.disclosure.notices import current_text, page_queries
-from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
+from micro_projects.disclosure.masks.rules import has_placeholder
+from micro_projects.disclosure.notices import correction_rules, current_text, display, page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 MAX_TEXT = 5000
 MAX_FIELDS = 900
@@ -46,6 +46,13 @@ FIGURES_FIXED = Refusal(
     N_("请到那件提案或项目的页面更正；表决结果和中选结果有误的，请提出异议。"),
     422,
 )
+RECORD_FIXED = Refusal(
+    "notice_record_fixed",
+    N_("公示里的单位、办理方式、理由和结论来自原始记录，不能只改公示；这里只能改错别字。"),
+    N_("请到那件提案或项目的页面更正；表决结果和中选结果有误的，请提出异议。"),
+    422,
+)
+CONTRADICTS = N_("更正后的公示正文可能与原始记录不符。按原始记录应为：%(summary)s")
 PROPOSAL_TEXT_FIXED = Refusal(
     "notice_proposal_text_fixed",
     N_("提案的原文在公示里只能改错别字。"),
@@ -65,18 +72,21 @@ class NoticeText(Correctable):
     notice: Notice
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the summary and the typed texts that are not redacted."""
+        """Return the summary and the typed texts that are neither hidden nor redacted."""
         entry = log_queries.entry_of(self.notice)
         parts = page_queries.parts(entry)
         with force_chinese():
             summary, facts = current_text.read_notice(self.notice, entry, page_queries.facts_of(parts))
         typed = {part.body.decode() for name, part in parts.items() if name.startswith("said-") and part.body}
-        arguments = json.loads(entry.sentence_facts or "{}")
-        names = [arguments[key] for key in ("firm", "name") if isinstance(arguments.get(key), str)]
+        names = list(correction_rules.iter_party_names(json.loads(entry.sentence_facts or "{}")))
         fields = [Field(SUMMARY, N_("公示正文"), "text", summary, max_length=MAX_TEXT, names=names)]
         originals = {path: text for path, _key, _about, text in _iter_texts(page_queries.facts_of(parts))}
         for path, key, about, text in _iter_texts(facts):
-            if key in LABELS and text != WITHHELD and (key in _TYPED_KEYS or originals.get(path) in typed):
+            if (
+                key in LABELS
+                and not has_placeholder(text)
+                and (key in _TYPED_KEYS or originals.get(path) in typed)
+            ):
                 fields.append(
                     Field(
                         path,
@@ -89,29 +99,49 @@ class NoticeText(Correctable):
                         derived=(key == "title" and bool(about)) or len(fields) > MAX_FIELDS,
                     )
                 )
-        return fields if entry.sentence_facts else fields[1:]
+        if facts and "days_late" in facts:
+            fields.append(Field("days_late", LABELS["days_late"], "count", facts["days_late"], derived=True))
+        return fields if entry.sentence_facts and not has_placeholder(summary) else fields[1:]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Refuse what would make the notice contradict its records, and say whether it starts again."""
-        fields = {field.name: field for field in self.list_fields()}
-        if SUMMARY in edit.values:
-            require(self._keeps_figures(edit.values[SUMMARY]), FIGURES_FIXED)
-        for name, text in edit.values.items():
-            if name.startswith("proposals-") and "-text-" in name and not fields[name].derived:
-                require(clerical_rules.is_minor(fields[name].value, text), PROPOSAL_TEXT_FIXED)
+        if not edit.follows_source:
+            self._require_agreement(edit.values)
         if not extension_actions.is_running(self.notice, now):
             return Assessment()
         return Assessment([build_message(KEEPS_PERIOD if edit.is_clerical else RESTARTS)])
 
-    def _keeps_figures(self, summary: str) -> bool:
-        """Return whether a summary still has every figure that the system put into it."""
-        entry = log_queries.entry_of(self.notice)
-        published = (page_queries.parts(entry)["text"].body or b"").decode()
-        for key, value in json.loads(entry.sentence_facts).items():
-            if key in _TYPED_KEYS and isinstance(value, str):
-                published = published.replace(value, " ", 1)
-        figures = iter(clerical_rules.list_figures(summary))
-        return all(figure in figures for figure in clerical_rules.list_figures(published))
+    def _require_agreement(self, values: Mapping[str, str]) -> None:
+        """Compare the new texts with the published ones, so that small corrections cannot add up."""
+        facts = page_queries.facts_of(page_queries.parts(log_queries.entry_of(self.notice)))
+        originals = {path: text for path, _key, _about, text in _iter_texts(facts)}
+        for field in (field for field in self.list_fields() if field.name in values):
+            new = values[field.name]
+            published = originals.get(field.name, field.value)
+            if field.name == SUMMARY:
+                is_allowed = correction_rules.may_replace_summary(
+                    published=self._read_published_summary(), current=field.value, new=new, names=field.names
+                )
+                keeps_figures = clerical_rules.list_figures(new) == clerical_rules.list_figures(field.value)
+                require(is_allowed, RECORD_FIXED if keeps_figures else FIGURES_FIXED)
+            elif not field.name.startswith("proposals-"):
+                require(clerical_rules.is_clerical(published, new, field.names), RECORD_FIXED)
+            elif "-text-" in field.name:
+                require(clerical_rules.is_minor(published, new), PROPOSAL_TEXT_FIXED)
+            else:  # the proposal's page reads these reasons from the notice
+                require(not correction_rules.adds_outcome(published, new), RECORD_FIXED)
+
+    def _read_published_summary(self) -> str:
+        with force_chinese():
+            return display.sentence(log_queries.entry_of(self.notice))
+
+    def describe_disagreement(self) -> Sentence | None:
+        """Give the published summary, if a correction has changed more than its typos."""
+        field = next((field for field in self.list_fields() if field.name == SUMMARY), None)
+        published = self._read_published_summary()
+        if not field or correction_rules.keeps_wording(published, field.value, field.names):
+            return None
+        return build_message(CONTRADICTS, summary=correction_rules.restore_summary(published, field.value))
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Mark the notice as corrected and, while it runs, restart it if need be and have it posted again."""
@@ -193,6 +223,15 @@ def _build_notice_text(notice: Notice) -> NoticeText:
     owner = db.session.get_one(SubjectRow, log_queries.entry_of(notice).subject_id)
     page = Link("notices.notice", {"code": notice.code})
     return NoticeText(owner, notice.code, notice.id, build_message(N_("公示文字")), page, notice)
+
+
+def find_notice_field(subject_id: int, kind: str, name: str) -> tuple[Correctable, Field] | None:
+    """Return the text of a subject's newest notice of a kind with one of its fields, if both exist."""
+    newest = log_queries.newest(subject_id, kind)
+    if newest is None:
+        return None
+    record = _build_notice_text(newest[0])
+    return next(((record, field) for field in record.list_fields() if field.name == name), None)
 
 
 def list_notice_records(notice: Notice) -> list[Correctable]:

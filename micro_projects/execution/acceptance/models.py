@@ -6,7 +6,13 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstra
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
-from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.triggers import (
+    add_check_trigger,
+    append_only,
+    build_uncorrected_sql,
+    enforce_transitions,
+    never_deleted,
+)
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.acceptance.rules import ITEM
@@ -155,7 +161,21 @@ for table in ("acceptance", "check_item"):
 for table in ("check_turn", "impression", "impression_answer"):
     append_only(table)
 enforce_transitions("check_item", ITEM)
-add_check_trigger("acceptance_fixed", "acceptance", when="UPDATE", sqlite_if="OLD.confirmed_at IS NOT NULL")
+_SIGNED = (
+    "project_id number because text requested_by requested_at failed_at cosigned_by cosigned_at confirmed_by "
+    "confirmed_at maintainer signed_by signed_on in_use_on participants_asked participants_satisfied"
+).split()
+# Once confirmed, only its photos change, and only by a correction.
+add_check_trigger(
+    "acceptance_fixed",
+    "acceptance",
+    when="UPDATE",
+    sqlite_if=f"OLD.confirmed_at IS NOT NULL AND ({build_uncorrected_sql('photos', 'OLD.project_id')} OR "
+    + " OR ".join(
+        f"NEW.{name} <> OLD.{name} OR (NEW.{name} IS NULL) <> (OLD.{name} IS NULL)" for name in _SIGNED
+    )
+    + ")",
+)
 # X8: a checklist cannot be co-signed while an item is unchecked or awaits rectification.
 add_check_trigger(
     "acceptance_looked_at",

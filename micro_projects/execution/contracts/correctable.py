@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from functools import cached_property
 from typing import Any
@@ -14,6 +14,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.execution.contracts.actions import require_plan
 from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.contracts.published_delay import RECOUNT, list_delay_records
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.milestones.models import Milestone
@@ -21,6 +22,8 @@ from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import award_queries, hook_queries, parties, task_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -28,12 +31,14 @@ from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web import slips
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 _TERMS = ("number", "amount", "advance", "signed_on", "starts_on", "ends_on")
 _OPEN_STATES = ("contracted", "executing", "suspended", "acceptance", "rectifying", "accepted", "settling")
 RAISED = N_("签合同时多退回的%(amount)s从年度资金转回项目，不动用变更预备金。")
 LOWERED = N_("多记的%(amount)s按原来的来源退回。")
+DELAY_CHANGES = N_("逾期天数由%(old)d天变为%(new)d天。")
+PENALTY_CHANGES = N_("违约金由%(old)s变为%(new)s。")
 POSTED = N_("项目%(code)s的合同金额登记有误，由%(old)s更正为%(new)s。")
 TELL_CONTRACTOR = N_("项目%(code)s登记的合同内容已经更正，请和手里的合同核对。")
 ACCOUNT_CLOSED = Refusal(
@@ -133,7 +138,30 @@ class SignedContract(Correctable):
         slips.check_signing_date(self.code, new["signed_on"], today)
         if "ends_on" in edit.values:
             slips.check_deadline(self.code, new["ends_on"], today)
+        effects += self._describe_penalty(old, new, now)
         return Assessment(effects, derived, frozenset({"finance", "officer"}))
+
+    def _describe_penalty(
+        self, old: Mapping[str, Any], new: Mapping[str, Any], now: datetime
+    ) -> list[Sentence]:
+        """Say how the days of delay and the penalty change, as they stand today."""
+        contract = self.contract
+        before = settlement_queries.penalty(contract, now)
+        last = max(contract.ends_on + (new["ends_on"] - old["ends_on"]), new["starts_on"])
+        days = replace(before.delay, last=last).days
+        penalty = settlement_rules.penalty(new["amount"], contract.penalty, contract.penalty_most, days)
+        if before.waiver:
+            penalty = min(penalty, before.waiver.stands)
+        effects = []
+        if days != before.delay.days:
+            effects.append(build_message(DELAY_CHANGES, old=before.delay.days, new=days))
+        if penalty != before.stands:
+            effects.append(build_message(PENALTY_CHANGES, old=before.stands, new=penalty))
+        return effects
+
+    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
+        """Return the published days of delay, if the new dates change them."""
+        return [(record, {RECOUNT: True}) for record in list_delay_records(self.project, self.contract)]
 
     def _fit_plan(self, old: Mapping[str, Any], typed: Mapping[str, Any]) -> dict[str, Any]:
         """Let the last milestone follow a new total or end, unless the plan was corrected too."""
@@ -221,4 +249,7 @@ def list_contract_records(project: Project) -> list[Correctable]:
         return []
     label = build_message(N_("合同金额和日期"))
     page = Link("projects.project", {"code": project.code})
-    return [SignedContract(project.subject, project.code, contract.id, label, page, project, contract)]
+    return [
+        SignedContract(project.subject, project.code, contract.id, label, page, project, contract),
+        *list_delay_records(project, contract),
+    ]

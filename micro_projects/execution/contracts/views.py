@@ -15,6 +15,7 @@ from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import ContractBasis
 from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.project.actions import get_contract_rules
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.form_handling import handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
@@ -90,7 +91,7 @@ def contract_text(code: str) -> ResponseReturnValue:
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
     office = contract_queries.office(project)
-    wish = redact_version(basis.resolved).wish if basis.resolved else ""
+    wish = apply_description(project, redact_version(basis.resolved)).wish if basis.resolved else ""
     arguments = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
         lambda: printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"

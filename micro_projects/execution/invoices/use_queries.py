@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Nullable, or_, select
 
 from micro_projects.community.files.models import File
+from micro_projects.disclosure.corrections.history import list_earlier_versions
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.invoices import queries
 from micro_projects.execution.invoices.contents import InvoiceContents, load_contents
@@ -55,11 +58,44 @@ def list_uses(typed: Identity, file: File | None) -> list[Use]:
     )
     is_same_invoice_sale = (Invoice.issued_on == typed.issued_on) & (Invoice.total == typed.total)
     invoiced = _iter_invoiced(stands & (may_match(PaymentRequest.invoice_number) | is_same_invoice_sale))
-    return [Use(payment) for payment, stored, known in invoiced if matches(stored, known.file)] + [
-        Use(payment, row)
+    versions = [
+        (Use(payment, row), Identity(row.number, row.seller, row.issued_on, row.amount), scan)
         for payment, row, scan in db.session.execute(claimed)
-        if matches(Identity(row.number, row.seller, row.issued_on, row.amount), scan)
     ]
+    receipts = (use for use, stored, scan in (*versions, *_iter_paid_versions()) if matches(stored, scan))
+    return [
+        *(Use(payment) for payment, stored, known in invoiced if matches(stored, known.file)),
+        *dict.fromkeys(receipts),
+    ]
+
+
+def _iter_paid_versions() -> Iterator[tuple[Use, Identity, File]]:
+    """Yield what receipts said before each correction since their payment. A correction frees only an unpaid one."""
+    paid = (
+        select(PaymentRequest, PurchaseReceipt)
+        .join_from(PurchaseReceipt, PaymentRequest, PaymentRequest.id == PurchaseReceipt.payment_id)
+        .where(PaymentRequest.state.not_in(VOID_PAYMENTS))
+    )
+    was_paid = paid.where(
+        PurchaseReceipt.id == Correction.record_id, PaymentRequest.released_at <= Correction.decided_at
+    )
+    versions = list_earlier_versions(Correction.kind == "receipt", was_paid.exists())
+    if not versions:
+        return
+    corrected = paid.where(PurchaseReceipt.id.in_({version.correction.record_id for version in versions}))
+    rows = {row.id: (payment, row) for payment, row in db.session.execute(corrected)}
+    file_ids = [
+        values.get("file_id", rows[correction.record_id][1].file_id)
+        for correction, values, _shown in versions
+    ]
+    scans = {scan.id: scan for scan in db.session.scalars(select(File).where(File.id.in_(file_ids)))}
+    for (correction, values, _shown), file_id in zip(versions, file_ids, strict=True):
+        payment, row = rows[correction.record_id]
+        issued_on = date.fromisoformat(values["issued_on"]) if "issued_on" in values else row.issued_on
+        stored = Identity(
+            values.get("number", row.number), values.get("seller", row.seller), issued_on, row.amount
+        )
+        yield Use(payment, row), stored, scans[file_id]
 
 
 def find_known(typed: Identity, file: File | None) -> InvoiceContents | None:

@@ -8,6 +8,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.models import File
+from micro_projects.community.files.previews import show_photo
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.execution.milestones import queries
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
@@ -84,6 +85,7 @@ def hand_in(evidence: Evidence) -> list[File]:
     for row, file in queries.draft_files(evidence.milestone_id):
         row.evidence_id = evidence.id
         file.public = True
+        show_photo(file)
         submitted.append(file)
     db.session.flush()
     return submitted

@@ -1,4 +1,4 @@
-"""Milestones, their evidence and inspections. Evidence cannot change once it is submitted."""
+"""Milestones, their evidence and inspections. Only a correction changes submitted evidence."""
 
 from datetime import date, datetime
 
@@ -37,7 +37,7 @@ class EvidenceFile(Base):
     """In millionths of a degree; stored only with the uploader's consent."""
     lat: Mapped[int | None]
     withdrawn_at: Mapped[datetime | None]
-    """When it was removed from the draft."""
+    """When it was removed from the draft, or replaced by a correction."""
 
 
 class Milestone(HasState, Base):
@@ -112,13 +112,16 @@ class MilestoneCheck(Base):
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
 
 
+_OWN_PROJECT = "(SELECT m.project_id FROM milestone m WHERE m.id = OLD.milestone_id)"
 never_deleted("evidence_file")
 add_check_trigger(
     "evidence_file_fixed",
     "evidence_file",
     when="UPDATE",
     sqlite_if=(
-        "OLD.evidence_id IS NOT NULL OR OLD.withdrawn_at IS NOT NULL OR NEW.file_id <> OLD.file_id "
+        "(OLD.evidence_id IS NOT NULL AND (NEW.withdrawn_at IS NULL OR "
+        + build_uncorrected_sql("photos", _OWN_PROJECT)
+        + ")) OR OLD.withdrawn_at IS NOT NULL OR NEW.file_id <> OLD.file_id "
         "OR NEW.milestone_id <> OLD.milestone_id OR COALESCE(NEW.lon, 0) <> COALESCE(OLD.lon, 0) "
         "OR COALESCE(NEW.lat, 0) <> COALESCE(OLD.lat, 0) "
         "OR (NEW.taken_at IS NULL) <> (OLD.taken_at IS NULL) OR NEW.taken_at <> OLD.taken_at"

@@ -37,6 +37,8 @@ class ProjectRow(RecordRow, Protocol):
     open_payments: bool
     termination_open: bool
     vote_reversed: bool
+    correction_open: bool
+    undescribed: bool
 
 
 class TaskRow(Protocol):

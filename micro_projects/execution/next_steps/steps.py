@@ -12,6 +12,7 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.cycles.next_steps import load_batches
 from micro_projects.execution.next_steps import claim_steps, procurement_steps
+from micro_projects.execution.next_steps.description_steps import list_description_steps
 from micro_projects.execution.next_steps.people import (
     NO_SUPERVISOR,
     OFFICER,
@@ -122,6 +123,7 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             roles=OFFICER,
             people=finder.find_holders(project, OFFICER),
         )
+    yield from list_description_steps(finder, project)
     if row.notice_ends_at and row.state != "terminated":
         blocked = (OBSTACLES["objected"],) if row.objected else ()
         yield NextStep(

@@ -29,6 +29,7 @@ from micro_projects.execution.procurement.award_options import load_award_choice
 from micro_projects.execution.procurement.models import Procurement, Quotation
 from micro_projects.execution.project import award_queries, hook_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Project
@@ -142,7 +143,13 @@ def _build_invitation_form(project: Project) -> Invite:
     if previous is not None and previous.source:  # an award made elsewhere has no requirements to reuse
         previous = None
     version = proposal_queries.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
-    text = or_blank(previous.text_told if previous else redact_version(version).wish if version else "")
+    text = or_blank(
+        previous.text_told
+        if previous
+        else apply_description(project, redact_version(version)).wish
+        if version
+        else ""
+    )
     if previous is None and actions.method(project) == "single":
         reason = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(ruleset.quotations_from))
         text = f"{text}\n{reason}"

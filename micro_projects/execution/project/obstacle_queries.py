@@ -26,6 +26,7 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project import queries, refusals, void_votes
+from micro_projects.execution.project.description_queries import lacks_description
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import FALLEN_VOTE, STEPS
 from micro_projects.execution.settlement.models import Termination
@@ -42,6 +43,7 @@ _REFUSALS = {
     "vote_void": refusals.VOTE_VOID,
     "vote_reversed": refusals.VOTE_REVERSED,
     "correction_open": refusals.CORRECTION_OPEN,
+    "undescribed": refusals.UNDESCRIBED,
     "open_payments": refusals.PAYMENTS_OPEN,
     "unverified": refusals.ACCEPTANCE_EARLY,
 }
@@ -57,9 +59,13 @@ def require_unblocked(project: Project, what: str) -> None:
 
 
 def list_payment_obstacles(project_id: int) -> list[str]:
-    """Return the reasons for which a fallen vote or a pending correction holds a project's payments."""
+    """Return the reasons for which a fallen vote, a pending correction or a hidden proposal holds payments."""
     obstacles = db.session.execute(*_select_for_project(project_id)).one()
-    return [_(_REFUSALS[name].why) for name in (*FALLEN_VOTE, "correction_open") if getattr(obstacles, name)]
+    return [
+        _(_REFUSALS[name].why)
+        for name in (*FALLEN_VOTE, "correction_open", "undescribed")
+        if getattr(obstacles, name)
+    ]
 
 
 @built_once
@@ -93,9 +99,10 @@ def select_obstacles(names: Iterable[str]) -> list[ColumnElement[Any]]:
         "vote_reversed": select(1).where(void_votes.is_reversed()),
         "correction_open": exists().where(
             Correction.subject_id == Project.id,
-            Correction.kind.in_(("receipt", "contract")),
+            Correction.kind.in_(("receipt", "contract", "photos", "quantities", "description")),
             Correction.decided_at.is_(None),
         ),
+        "undescribed": select(1).where(lacks_description()),
         "open_payments": count.where(
             PaymentRequest.project_id == Project.id,
             PaymentRequest.state.in_(queries.OPEN_PAYMENTS) | reversing,

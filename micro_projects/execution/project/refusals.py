@@ -364,8 +364,13 @@ NOT_RATIFIED = Refusal(
 )
 CORRECTION_OPEN = Refusal(
     "project_correction_open",
-    N_("票据或合同有一项更正还在等确认。"),
+    N_("项目记录有一项更正还在等确认。"),
     N_("请先在“更正记录”里确认或退回这项更正，再验收、付款和决算。"),
+)
+UNDESCRIBED = Refusal(
+    "project_undescribed",
+    N_("提案已隐藏，补写公开说明以前不能采购和付款。"),
+    N_("请在项目的“更正”里补写公开说明，由另一个人确认。"),
 )
 VOTE_VOID = Refusal(
     "project_vote_void",

@@ -18,6 +18,7 @@ OBSTACLES = {
     "vote_reversed": refusals.VOTE_REVERSED.why,
     "correction_open": refusals.CORRECTION_OPEN.why,
     "open_payments": N_("还有付款申请没有办完。"),
+    "undescribed": refusals.UNDESCRIBED.why,
     "unverified": N_("还有节点没有核实。"),
     "frozen": N_("这个项目的钱被冻结，解冻以前一分钱也不能动"),
     "urgent_notice": urgent_rules.PAYMENT_HELD,
@@ -26,7 +27,7 @@ OBSTACLES = {
 }
 """What a step can wait for; `obstacle_queries` says when each applies."""
 FALLEN_VOTE = ("vote_void", "vote_reversed")
-NO_MANDATE = ("not_ratified", *FALLEN_VOTE)
+NO_MANDATE = ("not_ratified", *FALLEN_VOTE, "undescribed")
 """The obstacles to any new commitment."""
 
 
@@ -93,7 +94,7 @@ STEPS = {
     "settle": StepRule(
         "project.settle",
         "projects.settle",
-        waits_for=("objected", "frozen", "urgent_notice", "correction_open"),
+        waits_for=("objected", "frozen", "urgent_notice", "correction_open", "undescribed"),
     ),
     "reply_account": StepRule("project.reply_account", "projects.account"),
     "answer_account": StepRule(
@@ -108,7 +109,7 @@ STEPS = {
         _PAYMENT,
         impartial=True,
         checks=("requested_by", "verified_by"),
-        waits_for=("frozen", "urgent_notice", "correction_open"),
+        waits_for=("frozen", "urgent_notice", "correction_open", "undescribed"),
     ),
     "confirm_reversal": StepRule(
         "project.confirm_reversal",

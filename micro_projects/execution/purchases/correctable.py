@@ -8,6 +8,7 @@ from datetime import datetime
 
 from micro_projects.community.files.actions import replace_file
 from micro_projects.community.people.household_queries import with_households
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.execution.invoices.forms import InvoiceField
 from micro_projects.execution.payments import actions as payment_actions
@@ -27,6 +28,7 @@ from micro_projects.web.i18n.messages import build_message
 
 _AMOUNTS = frozenset({"amount", "share"})
 CLAIMED_AGAIN = N_("原报销单退回，按更正后的金额重新提交，还要重新核对才能拨付。")
+STAYS_USED = N_("已付的金额不变；更正前的票据仍算已报销，不能再次使用。")
 ALREADY_PAID = Refusal(
     "receipt_paid",
     N_("这张票据已经报销，更正不能改动已经拨付的钱。"),
@@ -50,7 +52,7 @@ class ClaimedReceipt(Correctable):
     row: PurchaseReceipt
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the receipt's fields. What identifies it is never clerical: a change could free it for reuse."""
+        """Return the receipt's fields. What identifies it is never clerical."""
         row = self.row
         return [
             Field("title", N_("购买内容"), "line", row.title_told, max_length=80),
@@ -75,7 +77,12 @@ class ClaimedReceipt(Correctable):
         actions.validate_receipts(self.project, receipts, now)
         if _AMOUNTS.isdisjoint(edit.values):
             self._check_receipt(receipts, self.claim.amount)
-            return Assessment(confirmers=frozenset({"officer", "finance"}))
+            if self.claim.state in project_queries.OPEN_PAYMENTS or edit.values.keys() == {"title"}:
+                return Assessment(confirmers=frozenset({"officer", "finance"}))
+            # The vouchers of a closed year are not the spending office's to change among themselves.
+            is_closed = cycle_queries.by_id(self.project.cycle_id or 0).state == "closed"
+            confirmers = frozenset({"finance", "district" if is_closed else "officer"})
+            return Assessment([build_message(STAYS_USED)], confirmers=confirmers)
         require(self.claim.state in project_queries.OPEN_PAYMENTS, ALREADY_PAID)
         require(edit.requester.id == self.claim.requested_by, CLAIMANT_ONLY)
         self._check_receipt(receipts, actions.validate_total(self.project, receipts))

@@ -5,7 +5,7 @@ from datetime import date
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only
+from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -29,4 +29,12 @@ class DeliveryLine(Base):
     )
 
 
-append_only("delivery_line")
+never_deleted("delivery_line")
+add_check_trigger(
+    "delivery_line_no_update",
+    "delivery_line",
+    when="UPDATE",
+    sqlite_if="NEW.project_id <> OLD.project_id OR NEW.evidence_id <> OLD.evidence_id OR NEW.title <> OLD.title "
+    "OR NEW.delivered_on <> OLD.delivered_on OR COALESCE(NEW.sheet_file_id, 0) <> COALESCE(OLD.sheet_file_id, 0) OR "
+    + build_uncorrected_sql("quantities", "OLD.project_id"),
+)

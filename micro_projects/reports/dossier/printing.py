@@ -23,6 +23,7 @@ from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.disclosure.open_data.tables.corrected_entries import apply_corrections
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.printouts import template_blocks
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.proposals.proposal.redacted_text import redact_version
@@ -83,7 +84,7 @@ def _describe_proposal(project: Project) -> list[list[str]]:
     version = queries.find_final_text(project)
     if version is None:
         return []
-    text = redact_version(version)
+    text = apply_description(project, redact_version(version))
     if project.subject.is_corrected and text.title == version.title:  # a redacted title stays so
         text = replace(text, title=project.title)
     return [[_(field.label), field.value] for field in text.shown()]

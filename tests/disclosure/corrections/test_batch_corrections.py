@@ -313,3 +313,45 @@ def test_fallen_vote_holds_an_approved_project_until_the_council_decides(batch, 
     assert not parties.holds(project)
     assert ("project.procure" if carried else "project.terminate_officer") in list_ready()
     forms.assert_sound(tmp_path)
+
+
+def test_category_is_corrected_as_a_new_version_until_the_vote(batch, forms, proposal, tmp_path):
+    price = opinion_queries.price(proposal.id)
+    assert "货物" in forms.correct("officer", proposal.code, "category", {"kind": "goods"}).text
+    forms.confirm("worker1", proposal.code)
+    assert (proposal.kind, proposal.version, opinion_queries.price(proposal.id)) == ("goods", 2, price)
+    advance(batch, proposal)
+    batch.clear_notice(proposal, "D2")
+    batch.carry_all()
+    assert "类别属于已交付表决的文本" in forms.read(f"/corrections/{proposal.code}", "officer").text
+    forms.assert_sound(tmp_path)
+
+
+def test_hidden_proposal_is_described_by_two_people_before_money_is_spent(batch, forms, proposal, tmp_path):
+    advance(batch, proposal)
+    batch.clear_notice(proposal, "D2")
+    batch.carry_all()
+    batch.clear_notice(proposal, "D3")
+    code = proposal.code
+    forms.sign_in("officer").submit(
+        f"/words/proposal.{proposal.id}/hide", ground="advertising", reason="夹带广告。"
+    )
+    batch.approve(proposal)
+    project = project_queries.project(code)
+    assert parties.holds(project)
+    with pytest.raises(Stuck, match="补写公开说明以前"):
+        forms.sign_in("officer").submit(f"/projects/{code}/procure", text="办一场活动")
+    assert f"/corrections/{code}/description/1" in forms.read("/desk", "worker1").html
+    texts = {"title": "邻里联谊活动", "wish": "为老年居民办一场联谊。", "location": "党群服务中心二楼"}
+    with pytest.raises(Stuck, match="照抄了被隐藏的文字"):
+        forms.correct("worker1", code, "description", texts | {"wish": TEA.wish})
+    forms.correct("worker1", code, "description", texts)
+    assert parties.holds(project)
+    forms.confirm("officer", code)
+    assert not parties.holds(project)
+    for page in (forms.read(f"/projects/{code}"), forms.read(f"/corrections/{code}")):
+        assert all(text in page.text for text in texts.values())
+    assert texts["title"] in forms.download("/open-data/FT-LH/2026/projects.csv")
+    assert proposal.version == 1
+    forms.sign_in("officer").submit(f"/projects/{code}/procure")
+    forms.assert_sound(tmp_path)

@@ -1,9 +1,9 @@
-"""Correcting who attended a session, and the wording of its final minutes. Votes and totals never change."""
+"""Correcting who attended a meeting, its scan and the wording of its final minutes. Votes and totals never change."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -15,12 +15,15 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.council.minutes import actions, rules
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import repeat_votes
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.sessions import queries, state
 from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion, QuorumCheck
 from micro_projects.deliberation.council.sessions.rules import yes_needed
 from micro_projects.disclosure.corrections import clerical_rules
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
@@ -32,6 +35,7 @@ ATTENDED = N_("经更正，应到%(base)d人，实到%(count)d人。到会：%(p
 NOT_CAST = N_("%(names)s没有到会，下文记在其名下的票不作数；票数保留原来的记录。")
 NEW_VOTE = N_("第%(item)d项的法定人数或多数因此改变，原表决无效，重新表决。")
 RESULTS_STAND = N_("按更正后的名单，各项表决的结果不变。")
+SCAN_KEPT = N_("到会名单和表决结果不变。纪要所载的校验值属于原扫描件，原件留存备查。")
 TELL_MEMBER = N_("会议%(session)s的记录已经更正，请看一看。")
 RESULT_FIXED = Refusal(
     "minutes_result_fixed",
@@ -88,8 +92,8 @@ class MinutesText(_SessionRecord):
     hint = N_("票数和表决结果不能更正。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the paragraphs."""
-        return list(self._paragraphs.values())
+        """Return the paragraphs, except those with hidden text: a correction would make its mask permanent."""
+        return [field for field in self._paragraphs.values() if not has_placeholder(field.value)]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Refuse an edit to what the minutes say of a vote."""
@@ -197,6 +201,34 @@ class AttendanceList(_SessionRecord):
         return ayes + len(added) < needed
 
 
+@dataclass
+class SignedScan(_SessionRecord):
+    """The scan of a confirmed paper record. Neither file is public, as they bear signatures."""
+
+    kind = "scan"
+    allows_clerical = False
+    hint = N_("请上传这次会议签字记录的扫描件。")
+
+    paper: PaperRecord
+
+    def list_fields(self) -> Sequence[Field]:
+        """Return the scan."""
+        return [Field("scan", N_("签字记录扫描件"), "file", self.paper.scan_id)]
+
+    def list_interested(self) -> Collection[int]:
+        """Return the absent members, who cannot know what was signed."""
+        return self._state.named.keys() - self._state.there
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """Say what stays."""
+        return Assessment([build_message(SCAN_KEPT)], confirmers=frozenset({"council_member", "officer"}))
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Replace the scan and tell the members."""
+        self.paper.scan_id = edit.values["scan"]
+        self._tell_members(now)
+
+
 def list_session_records(subject: SubjectRow) -> list[Correctable]:
     """Return the attendance of a session that has minutes, and those once final. Drafts take suggestions."""
     minutes = queries.minutes(subject.id)
@@ -210,4 +242,6 @@ def list_session_records(subject: SubjectRow) -> list[Correctable]:
     ]
     if minutes.stood_at and not minutes.is_withheld:
         records.append(MinutesText(*owner, build_message(N_("会议纪要")), page, session, minutes))
+    if minutes.on_paper and (paper := find_record(session.id)) and paper.confirmed:
+        records.append(SignedScan(*owner, build_message(N_("签字记录扫描件")), page, session, minutes, paper))
     return records

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.community.files.models import File
-from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
 from micro_projects.deliberation.council.paper_records.rules import Proceedings
 from micro_projects.extensions import Base
 
@@ -54,15 +54,18 @@ class PaperRecord(Base):
         return person_id != self.entered_by and person_id in self.proceedings.attendance
 
 
-_ENTERED = (
-    "session_id started_at ended_at proceedings_json results_json scan_id entered_by entered_at".split()
-)
+_ENTERED = "session_id started_at ended_at proceedings_json results_json entered_by entered_at".split()
 never_deleted("paper_record")
 add_check_trigger(
     "paper_record_fixed",
     "paper_record",
     when="UPDATE",
     sqlite_if=" OR ".join(
-        ["OLD.reviewed_by IS NOT NULL", *(f"NEW.{column} <> OLD.{column}" for column in _ENTERED)]
+        [
+            "(OLD.reviewed_by IS NOT NULL AND NEW.scan_id = OLD.scan_id)",
+            "(NEW.scan_id <> OLD.scan_id AND (NOT OLD.confirmed OR NOT NEW.confirmed "
+            f"OR NEW.reviewed_by <> OLD.reviewed_by OR {build_uncorrected_sql('scan', 'OLD.session_id')}))",
+            *(f"NEW.{column} <> OLD.{column}" for column in _ENTERED),
+        ]
     ),
 )

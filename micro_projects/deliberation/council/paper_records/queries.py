@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from datetime import datetime
 
@@ -9,6 +10,7 @@ from sqlalchemy import exists, select
 
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -49,4 +51,10 @@ def may_open_scan(actor: Actor, file: File) -> bool | None:
     if not actor.holds(frozenset({"moderator", "council_member"}), file.path):
         return None
     is_scan = exists().where(PaperRecord.session_id == file.subject_id, PaperRecord.scan_id == file.id)
-    return db.session.scalar(select(is_scan)) or None
+    if db.session.scalar(select(is_scan)):
+        return True
+    replacements = select(Correction.changes).filter_by(subject_id=file.subject_id, kind="scan")
+    return (
+        any(file.id in json.loads(changes).get("scan", ()) for changes in db.session.scalars(replacements))
+        or None
+    )

@@ -1,4 +1,4 @@
-"""Correcting the price that staff set for a proposal. The procedure follows the right price."""
+"""Correcting a proposal's price or category. The procedure follows the right price."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from functools import cached_property
 
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions import actions, queries, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
@@ -22,6 +23,7 @@ from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal import disclosure_actions, procedure, procedure_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import OVER_CAP
@@ -37,6 +39,13 @@ TO_SIMPLIFIED = N_("按更正后的价格，改走简易程序。")
 TO_STANDARD = N_("按更正后的价格，改走一般程序。")
 STAYS_STANDARD = N_("本批简易程序的提案已经交付表决，这件提案仍按一般程序办理。")
 DISCUSSED_AGAIN = N_("商议依据的是原来的价格，这件提案退回商议。")
+NEW_VERSION = N_("类别写入提案的新一版文本，资金上限和所需材料按新类别执行。")
+CATEGORY_DISCUSSED = N_("商议依据的是原来的类别，这件提案退回商议。")
+CATEGORY_VOTED = Refusal(
+    "category_voted",
+    N_("类别属于已交付表决的文本，不能更正。"),
+    N_("表决期间可以动议作废这一轮；立项以后按原类别办理，不适用的验收项可以注明理由。"),
+)
 PRICE_VOTED = Refusal(
     "price_voted",
     N_("这个价格已经交付表决，更正不能改动选票和表决结果。"),
@@ -45,12 +54,10 @@ PRICE_VOTED = Refusal(
 
 
 @dataclass
-class Price(Correctable):
-    """The price entered at screening or in the price opinion."""
+class _AssessedRecord(Correctable):
+    """Something in a proposal on which the professional opinions rest."""
 
-    kind = "price"
     roles = frozenset({"officer"})
-    hint = N_("走简易程序还是一般程序，按更正后的价格重新确定。")
 
     proposal: Proposal
 
@@ -73,6 +80,32 @@ class Price(Correctable):
             for row in rows
         }
 
+    def list_interested(self) -> Collection[int]:
+        """Return the authors and their households."""
+        return audit_trail_hookspecs.find_interested_people("proposal", self.proposal.id)
+
+    def _give_opinion(self, officer: Actor, kind: str, items: Sequence[Item], now: datetime) -> None:
+        opinion = OpinionInput(kind, items=items)
+        if earlier := self._opinions.of.get(kind):
+            opinion = replace(
+                opinion,
+                favourable=earlier.favourable,
+                explanation=earlier.explanation_told,
+                capacity=earlier.capacity if earlier.capacity in rules.RECORDED else "officer",
+                given_by=earlier.given_by_told,
+                file_ids=[file.id for file in queries.files([earlier.id])[earlier.id]],
+            )
+        if self.proposal.simplified or self.proposal.state != "screened_in":
+            actions.give_opinion(officer, self.proposal, opinion, now)
+
+
+@dataclass
+class Price(_AssessedRecord):
+    """The price entered at screening or in the price opinion."""
+
+    kind = "price"
+    hint = N_("走简易程序还是一般程序，按更正后的价格重新确定。")
+
     def list_fields(self) -> Sequence[Field]:
         """Return the price, or the unit price of each of its lines."""
         if "price" in self._items:
@@ -90,10 +123,6 @@ class Price(Correctable):
         screening = proposal_queries.screening(self.proposal.id)
         is_own = screening is not None and screening.decided_by == by.id
         return is_own and not self._opinions.of and not log_queries.newest(self.proposal.id, "D1")
-
-    def list_interested(self) -> Collection[int]:
-        """Return the authors and their households."""
-        return audit_trail_hookspecs.find_interested_people("proposal", self.proposal.id)
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Check the new price against the cap, and say which procedure follows."""
@@ -140,20 +169,6 @@ class Price(Correctable):
         if has_new_text and newest:  # the notice printed the wrong estimate
             disclosure_actions.supplement(officer, "D1", proposal, now, why="fact")
 
-    def _give_opinion(self, officer: Actor, kind: str, items: Sequence[Item], now: datetime) -> None:
-        opinion = OpinionInput(kind, items=items)
-        if earlier := self._opinions.of.get(kind):
-            opinion = replace(
-                opinion,
-                favourable=earlier.favourable,
-                explanation=earlier.explanation_told,
-                capacity=earlier.capacity if earlier.capacity in rules.RECORDED else "officer",
-                given_by=earlier.given_by_told,
-                file_ids=[file.id for file in queries.files([earlier.id])[earlier.id]],
-            )
-        if self.proposal.simplified or self.proposal.state != "screened_in":
-            actions.give_opinion(officer, self.proposal, opinion, now)
-
     def _list_new_items(self, edit: Edit) -> list[Item]:
         return [
             Item(item.item, item.unit, item.quantity, edit.values.get(name, item.unit_price))
@@ -174,10 +189,59 @@ class Price(Correctable):
         )
 
 
+@dataclass
+class Category(_AssessedRecord):
+    """Whether a proposal is works, goods or a service. That is part of its hashed text (invariant 3)."""
+
+    kind = "category"
+    allows_clerical = False
+
+    def list_fields(self) -> Sequence[Field]:
+        """Return the category."""
+        return [Field("kind", N_("类别"), "choice", self.proposal.kind, choices=tuple(KINDS.items()))]
+
+    def find_obstacle(self) -> Refusal | None:
+        """Refuse once the text is on a ballot."""
+        return CATEGORY_VOTED if self.proposal.state in _VOTED_STATES else None
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """Check the proposal against the new category's cap and need for a survey."""
+        proposal = self.proposal
+        kind = edit.values["kind"]
+        require(kind in KINDS, proposal_rules.KIND_NEEDED)
+        require_no_interest(edit.requester, proposal)
+        require_no_vote(proposal)
+        require(self._opinions.feasible is not False, rules.NOT_FEASIBLE)
+        cost = max(proposal.estimate, rules.total(list(self._items.values())))
+        cap = proposal_queries.cycle_of(proposal).pack.cap(kind)
+        require(cost <= cap, OVER_CAP, estimate=cost, cap=cap)
+        lacks_survey = proposal_rules.survey_missing(proposal.organisation, kind, proposal.survey_answers)
+        require(not lacks_survey, proposal_rules.SURVEY_FOR_NEW_KIND, least=proposal_rules.SURVEY_ANSWERS)
+        effects = [NEW_VERSION, CATEGORY_DISCUSSED] if proposal.state == "advanced" else [NEW_VERSION]
+        return Assessment([build_message(effect) for effect in effects])
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Store a new version, carry the opinions over to it, and post it if a notice printed the old one."""
+        proposal = self.proposal
+        officer = edit.requester
+        items = list(self._items.values())
+        if proposal.state == "advanced":
+            disclosure_actions.reopen_deliberation(officer, proposal, now)
+        text = proposal_queries.version(proposal.id, proposal.version).words
+        add_version(proposal, replace(text, kind=edit.values["kind"]), officer.id, now)
+        for kind in ("legality", "feasibility", "price"):
+            if kind in self._opinions.of:
+                self._give_opinion(officer, kind, items if kind == "price" else (), now)
+        if log_queries.newest(proposal.id, "D1"):
+            disclosure_actions.supplement(officer, "D1", proposal, now, why="fact")
+
+
 def list_price_records(subject: SubjectRow) -> list[Correctable]:
-    """Return the price of a proposal that passed screening."""
+    """Return the price of a proposal that passed screening, and the category of one that has or still can."""
     proposal = db.session.get_one(Proposal, subject.id)
-    if proposal.state not in (*OPEN_STATES, *_VOTED_STATES):
-        return []
+    owner = (subject, subject.code, subject.id)
     page = Link("proposals.proposal", {"code": subject.code})
-    return [Price(subject, subject.code, subject.id, build_message(N_("核定价格")), page, proposal)]
+    category = Category(*owner, build_message(N_("类别")), page, proposal)
+    if proposal.state in (*OPEN_STATES, *_VOTED_STATES):
+        return [Price(*owner, build_message(N_("核定价格")), page, proposal), category]
+    return [category] if proposal.kind and proposal.number and proposal.state in procedure.UNSCREENED else []

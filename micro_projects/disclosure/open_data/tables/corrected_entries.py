@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from micro_projects.disclosure.corrections import rules as correction_rules
@@ -17,6 +18,11 @@ def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[
             continue
         values = correction_rules.read_new_values(correction.facts["changes"])
         note = f"（更正记录：{base_url}/corrections/{correction.facts['code']}）"  # zh only
+        if restate := _RESTATERS.get(correction.facts["corrected_record"]):
+            own = [index for index in range(position) if corrected[index].about == correction.about]
+            for index, entry in zip(own, restate([corrected[index] for index in own], values), strict=True):
+                corrected[index] = entry
+            continue
         for index in reversed(range(position)):
             entry = corrected[index]
             if _is_corrected_by(entry, correction):
@@ -28,6 +34,45 @@ def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[
                 )
                 break
     return corrected
+
+
+def _restate_delays(entries: Sequence[Disclosure], values: Mapping[str, int]) -> list[Disclosure]:
+    """Return a project's entries with the recounted days in each milestone's last submission and its verification."""
+    restated = []
+    pending = dict(values)
+    for entry in reversed(entries):
+        days = None
+        if entry.kind in ("project.milestone", "project.milestone_submitted") and "days_late" in entry.facts:
+            name = f"milestones-{entry.facts['milestone'] - 1}-days_late"
+            days = pending.get(name) if entry.kind == "project.milestone" else pending.pop(name, None)
+        restated.append(entry if days is None else replace(entry, facts={**entry.facts, "days_late": days}))
+    return restated[::-1]
+
+
+def _restate_quantities(entries: Sequence[Disclosure], values: Mapping[str, int]) -> list[Disclosure]:
+    """Return a project's entries with the corrected quantities, which are numbered across all its deliveries."""
+    restated = list(entries)
+    position = 0
+    for index, entry in enumerate(entries):
+        if entry.kind != "project.delivered":
+            continue
+        if not entry.facts:  # redacted, so that the later lines cannot be numbered
+            break
+        key = "quantity" if "quantity" in entry.facts["deliveries"][0] else "attendance"
+        rows = [
+            {**row, key: values.get(f"line-{number}", row[key])}
+            for number, row in enumerate(entry.facts["deliveries"], position)
+        ]
+        position += len(rows)
+        text = re.sub(
+            r"\d+(?=\D*$)", str(sum(row[key] for row in rows)), entry.text
+        )  # it ends with the total
+        restated[index] = replace(entry, text=text, facts={**entry.facts, "deliveries": rows})
+    return restated
+
+
+_RESTATERS = {"delay": _restate_delays, "quantities": _restate_quantities}
+"""For the corrections that reach several entries."""
 
 
 def _is_corrected_by(entry: Disclosure, correction: Disclosure) -> bool:

@@ -8,6 +8,7 @@ from datetime import UTC, date, datetime
 from functools import cached_property
 from typing import Any
 
+from micro_projects.disclosure.corrections.rules import read_new_values
 from micro_projects.disclosure.open_data.tables.corrected_entries import apply_corrections
 from micro_projects.disclosure.open_data.tables.history_records import follows_replacement
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
@@ -63,6 +64,15 @@ class Dataset:
                 if row.get("proposal") in titles and "title" in row:
                     titles[row["proposal"]] = row["title"]
         return titles
+
+    @cached_property
+    def descriptions(self) -> dict[str, dict[str, str]]:
+        """Return the texts that stand in for hidden proposals in their projects, by code."""
+        described: dict[str, dict[str, str]] = {}
+        for entry in self.of("correction"):
+            if entry.facts.get("corrected_record") == "description":
+                described.setdefault(entry.about, {}).update(read_new_values(entry.facts["changes"]))
+        return described
 
     @cached_property
     def corrected_codes(self) -> set[str]:
@@ -132,11 +142,12 @@ class Dataset:
         title = self.corrected_titles.get(code, text.get("title") or self._titles.get(code, ""))
         kind = text.get("kind", "")
         location = text.get("location", "")
+        described = self.descriptions.get(code, {})
         return ProjectHistory(
             code,
-            title,
+            described.get("title", title),
             kind,
-            location,
+            described.get("location", location),
             earlier=self.earlier,
             firms_mixed=self.firms_mixed,
             exact=self.exact,

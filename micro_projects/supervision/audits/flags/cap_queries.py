@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import Executable, and_, false, or_, select
@@ -15,6 +15,12 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags import rules
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Rewind,
+    Undone,
+    keep_earlier_leads,
+    list_rewinds,
+)
 from micro_projects.supervision.audits.flags.scope import is_district, subjects, within
 
 GONE = ("withdrawn", "merged")
@@ -32,17 +38,39 @@ class NearCap(NamedTuple):
     cap: Money
     percent: str
     others: str = ""
+    is_corrected: bool = False
 
 
-def near_cap(paths: Sequence[str], by_cycle: dict[int, Ruleset]) -> list[NearCap]:
+def near_cap(
+    paths: Sequence[str], by_cycle: dict[int, Ruleset], history: Sequence[Undone] = ()
+) -> list[NearCap]:
     """Return proposals estimated at 97–100% of their cap that have a similarly titled proposal in the same cycle."""
     caps = {(kind, cap) for ruleset in by_cycle.values() for kind, cap in ruleset.caps.items()}
+    query = _select_near_cap_pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
+    pairs = [(proposal, code, title, kind) for proposal, code, title, kind in db.session.execute(*query)]
+    leads = {"near_cap": _find_near_cap(pairs, by_cycle, Rewind({}, frozenset()))}
+    for rewind in list_rewinds(history, "category", "title"):
+        earlier = _find_near_cap(pairs, by_cycle, rewind)
+        # The corrected proposal may be the other one of a pair.
+        keep_earlier_leads(leads, {"near_cap": earlier}, frozenset(row.code for row in earlier))
+    return leads["near_cap"]
+
+
+def _find_near_cap(
+    pairs: Iterable[tuple[Proposal, str, str, str]], by_cycle: dict[int, Ruleset], rewind: Rewind
+) -> list[NearCap]:
     flagged: dict[str, NearCap] = {}
-    pairs = _select_near_cap_pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
-    for proposal, code, title in db.session.execute(*pairs):
-        if proposal.cycle_id not in by_cycle or not rules.titles_alike(proposal.title, title):
+    for proposal, code, title, other_kind in pairs:
+        kind = rewind.read(proposal.code, "category").get("kind", proposal.kind)
+        if (
+            proposal.cycle_id not in by_cycle
+            or kind != rewind.read(code, "category").get("kind", other_kind)
+            or not rules.titles_alike(
+                rewind.read_title(proposal.code, proposal.title), rewind.read_title(code, title)
+            )
+        ):
             continue
-        cap = by_cycle[proposal.cycle_id].cap(proposal.kind)
+        cap = by_cycle[proposal.cycle_id].cap(kind)
         if rules.near_cap(proposal.estimate, cap):
             others = f"{flagged[proposal.code].others}、{code}" if proposal.code in flagged else code
             url = f"/proposals/{proposal.code}"
@@ -62,16 +90,15 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Ruleset]) -> list[NearCap
 def _select_near_cap_pairs(
     below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool
 ) -> Executable:
-    """Build the red-flag query pairing each proposal estimated near its cost cap with the others of its kind and
-    cycle. Selects the proposal and the other's code and title; `whole` means the entire district.
+    """Build the red-flag query pairing each proposal estimated near a cost cap with the others of its
+    cycle. Selects the proposal and the other's code, title and kind; `whole` means the entire district.
     """
     near = [
         and_(
-            Proposal.kind == kind,
             Proposal.estimate >= Money(cap * rules.NEAR_CAP // 100),
             Proposal.estimate <= Money(cap),
         )
-        for kind, cap in caps
+        for cap in sorted({cap for _kind, cap in caps})
     ]
     near_cap_ids = select(Proposal.id).where(
         or_(false(), *near)
@@ -84,12 +111,10 @@ def _select_near_cap_pairs(
     other_subject = get_alias(SubjectRow, "its")
     same_cycle = and_(other_subject.cycle_id == SubjectRow.cycle_id, other_subject.id != SubjectRow.id)
     return (
-        select(Proposal, other_subject.code, other.title)
+        select(Proposal, other_subject.code, other.title, other.kind)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(other_subject, same_cycle)
-        .join(
-            other, and_(other.id == other_subject.id, other.kind == Proposal.kind, other.number.is_not(None))
-        )
+        .join(other, and_(other.id == other_subject.id, other.number.is_not(None)))
         .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(near_cap_ids))
         .where(Proposal.state.not_in(GONE), other.state.not_in(GONE))
         .order_by(Proposal.id.desc(), other.id)

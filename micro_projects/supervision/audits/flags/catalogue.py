@@ -9,10 +9,18 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.kernel.garbage_collection import pause_collection
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags import import_queries, money_queries, money_rules, queries, rules
 from micro_projects.supervision.audits.flags.check import Check
 from micro_projects.supervision.audits.flags.check import Columns as Columns
+from micro_projects.supervision.audits.flags.earlier_queries import load_history
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Rewind,
+    Undone,
+    keep_earlier_leads,
+    list_rewinds,
+)
 from micro_projects.supervision.audits.flags.limit_queries import list_splits
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
 from micro_projects.supervision.audits.flags.peers.cache import compare_district
@@ -219,16 +227,17 @@ def evaluate_flags(
     active = {code for code, location in subjects.items() if location.active}
     rows: dict[str, Sequence[Any]] = {}
     compared_at = now
+    history = load_history()
     if any(check in spending_catalogue.RULES for check in checks):
-        rows.update(spending_catalogue.find_leads(load_spending(paths)))
+        rows.update(spending_catalogue.find_leads(load_spending(paths, history)))
     if any(check not in RULES and check.code not in rows for check in checks):
-        rows.update(_apply_fixed_rules(paths, now, period))
+        rows.update(_apply_fixed_rules(paths, now, period, history))
     if period != ALL_TIME:
         for code, flag_rows in rows.items():
             rows[code] = [row for row in flag_rows if _is_in_period(row, period, active)]
     if any(check in RULES for check in checks):
         audited = {code: subjects[code] for code in active if subjects[code].path.startswith(tuple(paths))}
-        everywhere, compared_at = compare_district(period, active, now)
+        everywhere, compared_at = compare_district(period, active, now, history)
         for code, leads in everywhere.items():
             rows[code] = [linked for lead in leads if (linked := _link_lead(lead, audited))]
     flags = sorted((Flag(check, rows[check.code]) for check in checks), key=_rank_flag)
@@ -259,7 +268,9 @@ def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
     return not active.isdisjoint(list_codes(row))
 
 
-def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> dict[str, Sequence[Any]]:
+def _apply_fixed_rules(
+    paths: Sequence[str], now: datetime, period: Period, history: Sequence[Undone]
+) -> dict[str, Sequence[Any]]:
     """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
     rulesets, windows = queries.cycles(paths)
     projects, with_earlier_costs, signed = queries.load_projects_and_contracts(paths, rulesets)
@@ -267,6 +278,12 @@ def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> d
     channels, last_minute = queries.counts(paths, windows)
     notices = queries.list_notice_postings(paths)
     late, posted_last_minute = queries.find_late_postings(notices, now)
+    about_contracts = _apply_contract_rules(signed, with_earlier_costs)
+    for rewind in list_rewinds(history, "contract", "title"):
+        earlier = _apply_contract_rules(
+            _rewind_projects(signed, rewind), _rewind_projects(with_earlier_costs, rewind)
+        )
+        keep_earlier_leads(about_contracts, earlier, rewind.changed)
     return {
         "bank": money.lines,
         "explained": money_queries.find_explained_months(paths),
@@ -274,12 +291,9 @@ def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> d
         "same_ratio": money_rules.same_ratio(money.bids),
         "in_turn": money_rules.find_bid_rotations(money.bids),
         "hung": posted_last_minute,
-        "near_cap": queries.near_cap(paths, rulesets),
-        "limit_split": list_splits(paths, rulesets),
-        "same_firm": rules.find_dominant_contractors(signed),
-        "split": rules.split(signed),
-        "varied": rules.find_suspicious_variations(signed),
-        "dear": rules.find_expensive_projects(with_earlier_costs),
+        "near_cap": queries.near_cap(paths, rulesets, history),
+        "limit_split": list_splits(paths, rulesets, history),
+        **about_contracts,
         "paper": rules.find_high_paper_shares(channels),
         "late": late,
         "last_minute": last_minute,
@@ -288,6 +302,32 @@ def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> d
         "combined_roles": list_combined_roles(paths),
         "apart": rules.find_accepted_but_unsolved(projects),
     }
+
+
+def _apply_contract_rules(
+    signed: list[rules.Project], with_earlier_costs: list[rules.Project]
+) -> dict[str, list[Any]]:
+    return {
+        "same_firm": rules.find_dominant_contractors(signed),
+        "split": rules.split(signed),
+        "varied": rules.find_suspicious_variations(signed),
+        "dear": rules.find_expensive_projects(with_earlier_costs),
+    }
+
+
+def _rewind_projects(projects: list[rules.Project], rewind: Rewind) -> list[rules.Project]:
+    """Return the rows with each project's earlier title, and the earlier terms of its newest contract."""
+    newest = {row.code: row for row in projects if row.code in rewind.undone}
+    return [
+        row._replace(
+            title=rewind.read_title(row.code, row.title),
+            contract=Money(rewind.read(row.code, "contract").get("amount", row.contract.fen)),
+            signed_on=rewind.read_signing_date(row.code) or row.signed_on,
+        )
+        if row.contract and newest.get(row.code) is row
+        else row
+        for row in projects
+    ]
 
 
 def _rank_flag(flag: Flag) -> tuple[int, float]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from flask import render_template
@@ -20,22 +20,43 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Rewind,
+    Undone,
+    keep_earlier_leads,
+    list_rewinds,
+)
 from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
 from micro_projects.supervision.audits.flags.scope import within
 
 _ENDED = sorted(set(MACHINE.finals) - {"approved"})
 
 
-def list_splits(paths: Sequence[str], packs: Mapping[int, Ruleset]) -> list[LimitSplit]:
+def list_splits(
+    paths: Sequence[str], packs: Mapping[int, Ruleset], history: Sequence[Undone] = ()
+) -> list[LimitSplit]:
     """Return the possible splits in these areas, largest first. `packs` holds the rules of their cycles."""
     if all(ruleset.procedure == "standard" for ruleset in packs.values()):
         return []
-    splits = {
-        split.codes: split
-        for parts in _load_parts(within(SubjectRow.path, paths))
-        for part in parts
-        if (split := find_split(part, parts))
-    }
+    groups = _load_parts(within(SubjectRow.path, paths))
+    leads = {"limit_split": _find_splits(groups)}
+    for rewind in list_rewinds(history, "price", "title"):
+        earlier = (
+            [_rewind_part(part, rewind) for part in parts]
+            for parts in groups
+            if any(part.code in rewind.changed for part in parts)
+        )
+        keep_earlier_leads(leads, {"limit_split": _find_splits(earlier)}, rewind.changed)
+    return leads["limit_split"]
+
+
+def _rewind_part(part: Part, rewind: Rewind) -> Part:
+    cost = Money(rewind.read(part.code, "price").get("price", part.cost.fen))
+    return part._replace(title=rewind.read_title(part.code, part.title), cost=cost)
+
+
+def _find_splits(groups: Iterable[Sequence[Part]]) -> list[LimitSplit]:
+    splits = {split.codes: split for parts in groups for part in parts if (split := find_split(part, parts))}
     return sorted(splits.values(), key=lambda split: split.total, reverse=True)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.rules import titles_alike
 
 
@@ -20,6 +21,7 @@ class Part(NamedTuple):
     limit: Money
 
 
+@unpacks_until("parts")
 class LimitSplit(NamedTuple):
     """Related proposals whose total exceeds the limit. `title` and `url` are those of the one examined."""
 
@@ -29,6 +31,7 @@ class LimitSplit(NamedTuple):
     total: Money
     limit: Money
     parts: Sequence[Part]
+    is_corrected: bool = False
 
 
 def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:

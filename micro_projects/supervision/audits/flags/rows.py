@@ -61,6 +61,7 @@ class DominantContractor(NamedTuple):
     """Its share of the community's total contract value."""
     codes: str = ""
     url: str = ""
+    is_corrected: bool = False
 
 
 @unpacks_until("last_on")
@@ -75,8 +76,10 @@ class Split(NamedTuple):
     first_on: date
     last_on: date
     url: str = ""
+    is_corrected: bool = False
 
 
+@unpacks_until("variations")
 class SuspiciousVariation(NamedTuple):
     """A flag row: a project whose variations are just under, or far over, the council's threshold."""
 
@@ -86,8 +89,10 @@ class SuspiciousVariation(NamedTuple):
     varied: Money
     percent: str
     variations: int
+    is_corrected: bool = False
 
 
+@unpacks_until("similar")
 class ExpensiveProject(NamedTuple):
     """A flag row: a project much more expensive than similar ones."""
 
@@ -97,6 +102,7 @@ class ExpensiveProject(NamedTuple):
     median: Money
     percent: str
     similar: int
+    is_corrected: bool = False
 
 
 class AcceptedButUnsolved(NamedTuple):

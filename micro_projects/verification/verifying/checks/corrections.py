@@ -13,6 +13,16 @@ from micro_projects.verification.verifying.checks.entry_runner import check_each
 from micro_projects.verification.verifying.postings import posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
+_NEVER_CLERICAL = (
+    "attendance",
+    "category",
+    "contract",
+    "delay",
+    "description",
+    "photos",
+    "quantities",
+    "scan",
+)
 _SEQUENCE_SUFFIX = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
 """The sequence suffix of a later notice: `FT-LH-2026-D2.2` has the same subject as `FT-LH-2026-D2`."""
 
@@ -49,7 +59,7 @@ def _check_corrected_values(case: VerificationRun) -> Iterator[ReportLine]:
         changes = [strict_json.mapping(change) for change in strict_json.get_list(entry.facts, "changes")]
         people = {str(token) for token in strict_json.get_list(entry.facts, "correctors")}
         kind = strict_json.text(entry.facts, "corrected_record")
-        needs_two = not strict_json.flag(entry.facts, "clerical") or kind in ("attendance", "contract")
+        needs_two = not strict_json.flag(entry.facts, "clerical") or kind in _NEVER_CLERICAL
         if len(people) < 2 and (needs_two or any("fen" in change for change in changes)):
             yield fault(entry.where, "corrected_alone")
         for change in changes:

@@ -8,9 +8,11 @@ import pytest
 from sqlalchemy import select
 
 from builders import counter, resolving
+from builders.corrections import CorrectionForms
 from builders.page_navigation import Person, published_facts
 from builders.pictures import picture
 from builders.projects import Works
+from builders.purchases import make_uploads
 from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
@@ -171,6 +173,24 @@ def test_returned_record_is_corrected_before_anyone_can_confirm(council, waiting
     assert "内容有了变化" in slow.press(stale, CONFIRM, 409).text
     confirm(council)
     assert [choice for *_, choice in council.hall.decisive()] == ["defer"]
+
+
+def test_confirmed_scan_is_replaced_once_an_attendee_has_seen_both(council, waiting):
+    hold_on_paper(council)
+    enter(council)
+    confirm(council)
+    forms = CorrectionForms(council)
+    wrong = find_record(council.session.id).scan
+    forms.correct("moderator", council.code, "scan", {}, make_uploads("new-scan"))
+    path = f"/corrections/{council.code}"
+    assert "不能确认" in forms.read(path, "council20").text
+    member = forms.sign_in("council02")
+    files = [link for link in member.get(path).links if "/files/" in link]
+    assert [member.client.get(link).status_code for link in files] == [200, 200]
+    forms.confirm("council02", council.code)
+    right = find_record(council.session.id).scan
+    assert (right.sha256 == wrong.sha256, right.public) == (False, False)
+    assert not run_checks()
 
 
 def test_results_that_changed_since_entry_are_not_confirmed(council, waiting):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Container, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -11,6 +11,9 @@ from sqlalchemy import select
 
 from micro_projects.disclosure.masks.queries import select_cache_stamp
 from micro_projects.extensions import db
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Undone,
+)
 from micro_projects.supervision.audits.flags.peers.catalogue import find_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_records
 from micro_projects.supervision.audits.flags.peers.rows import Lead
@@ -27,13 +30,15 @@ class Comparison(NamedTuple):
     at: datetime
 
 
-def compare_district(period: Period, in_period: Container[str], now: datetime) -> Comparison:
+def compare_district(
+    period: Period, in_period: Container[str], now: datetime, history: Sequence[Undone] | None = None
+) -> Comparison:
     """Return the district's leads, from this process's cache if the district is large and they are recent."""
     stored: dict[tuple[object, ...], Comparison] = current_app.extensions.get("peer_comparisons", {})
     recent = {key: cached for key, cached in stored.items() if cached.at <= now < cached.at + LIFETIME}
     if recent and (reusable := recent.get(_build_key(period))):
         return reusable
-    records = load_records()
+    records = load_records(history)
     comparison = Comparison(find_leads(records, in_period), now)
     if len(records.works) >= FROM_PROJECTS:
         current_app.extensions["peer_comparisons"] = recent | {

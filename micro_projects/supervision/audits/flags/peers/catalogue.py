@@ -6,6 +6,9 @@ from collections.abc import Callable, Container, Iterable
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.check import Check, Columns
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    keep_earlier_leads,
+)
 from micro_projects.supervision.audits.flags.peers import (
     bid_rules,
     contract_rules,
@@ -236,15 +239,34 @@ RULES: dict[Check, Callable[[Records], Iterable[Lead]]] = {
 }
 WITH_HISTORY = ("unit_price", "reused_photo", "related", "repeated")
 """These also look outside the audited period. For the others, honest years would dilute a pattern."""
+_READ_CORRECTABLE = frozenset(
+    "under_limit at_budget favoured unit_price price_pattern lump_sums photo_origin related repeated".split()
+)
+"""The flags that turn on an amount, date, seller or title that can be corrected."""
 
 
-def find_leads(records: Records, in_period: Container[str] | None = None) -> dict[str, list[Lead]]:
-    """Return the leads of each flag, largest deviation first."""
+def find_leads(
+    records: Records, in_period: Container[str] | None = None, only: Container[str] | None = None
+) -> dict[str, list[Lead]]:
+    """Return the leads of each flag, or `only` of some, largest deviation first, then the corrected ones."""
     current = records if in_period is None else records.restrict(in_period)
-    return {
+    leads = {
         check.code: sorted(
-            rule(records if check.code in WITH_HISTORY else current),
+            (
+                _mark_replaced_photos(lead, records)
+                for lead in rule(records if check.code in WITH_HISTORY else current)
+            ),
             key=lambda lead: (-(lead.deviation or 0), -len(lead.subjects), lead.subjects, lead.parties),
         )
         for check, rule in RULES.items()
+        if only is None or check.code in only
     }
+    for changed, earlier in records.earlier:
+        found = find_leads(earlier, in_period, _READ_CORRECTABLE.intersection(leads))
+        keep_earlier_leads(leads, found, changed, lambda lead: (frozenset(lead.subjects), lead.parties))
+    return leads
+
+
+def _mark_replaced_photos(lead: Lead, records: Records) -> Lead:
+    is_replaced = any(photo.id in records.replaced_photos for photo in lead.photos)
+    return lead._replace(is_corrected=True) if is_replaced else lead

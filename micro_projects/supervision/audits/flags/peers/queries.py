@@ -49,7 +49,12 @@ from micro_projects.extensions import db
 from micro_projects.proposals.locations.models import ProposalPoint
 from micro_projects.proposals.proposal.models import Decision, Proposal, Screening
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
+from micro_projects.supervision.audits.flags.earlier_queries import load_history
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Undone,
+)
 from micro_projects.supervision.audits.flags.money_queries import list_bids
+from micro_projects.supervision.audits.flags.peers.earlier_records import add_history
 from micro_projects.supervision.audits.flags.peers.participation_queries import add_activity, add_turnout
 from micro_projects.supervision.audits.flags.peers.rows import Party, Photo, PriceRow, Records, Step, Work
 from micro_projects.supervision.audits.flags.rules import ANSWERS
@@ -59,7 +64,7 @@ from micro_projects.supervision.oversight.visits.models import Inspection, Inspe
 from micro_projects.web.formatting import ZONE
 
 
-def load_records() -> Records:
+def load_records(history: Sequence[Undone] | None = None) -> Records:
     """Return the records of the whole district: a community's peers lie outside it."""
     bids = list_bids()
     tenders = group_by(bids, lambda bid: bid.invitation).values()
@@ -77,10 +82,11 @@ def load_records() -> Records:
     )
     add_turnout(records)
     add_activity(records)
+    add_history(records, load_history() if history is None else history)
     return records
 
 
-def load_nearby_records(projects: Sequence[Project]) -> Records:
+def load_nearby_records(projects: Sequence[Project], history: Sequence[Undone] = ()) -> Records:
     """Return only the projects and photos of these projects' communities, and of projects with an identical photo."""
     copy = aliased(File)
     places = {project.place_id for project in projects}
@@ -88,8 +94,7 @@ def load_nearby_records(projects: Sequence[Project]) -> Records:
         select(SubjectRow.id).where(SubjectRow.kind == "project", SubjectRow.place_id.in_(places)),
         select(copy.subject_id).where(
             File.subject_id.in_([project.id for project in projects]),
-            File.public,
-            copy.public,
+            File.width.is_not(None),
             copy.sha256 == File.sha256,
         ),
     )
@@ -104,11 +109,13 @@ def load_nearby_records(projects: Sequence[Project]) -> Records:
         if row.author_id:
             works[row.id].people.add(Party("author", row.author_id, ""))
     _add_receipts(works, PaymentRequest.project_id.in_(works))
-    return Records(
+    records = Records(
         works=list(works.values()),
         photos=list(_list_photos(works, File.subject_id.in_(works))),
         imported=list(_list_imported(Place.id.in_(places))),
     )
+    add_history(records, history)
+    return records
 
 
 def _select_works() -> Select[*tuple[Any, ...]]:
@@ -183,6 +190,7 @@ def _add_receipts(works: dict[int, Work], *conditions: ColumnElement[bool]) -> N
     """Give each reimbursed project the total of its receipts, and the seller of the largest as its provider."""
     query = (
         select(
+            PurchaseReceipt.id,
             PurchaseReceipt.project_id,
             PurchaseReceipt.seller,
             PurchaseReceipt.seller_told,
@@ -192,8 +200,9 @@ def _add_receipts(works: dict[int, Work], *conditions: ColumnElement[bool]) -> N
         .where(PaymentRequest.state.not_in(VOID_PAYMENTS), *conditions)
         .order_by(PurchaseReceipt.amount, PurchaseReceipt.id)
     )
-    for project, seller, public_name, amount in db.session.execute(query):
+    for receipt_id, project, seller, public_name, amount in db.session.execute(query):
         if work := works.get(project):
+            work.receipt_ids.append(receipt_id)
             work.amount += amount.fen
             work.provider = Party("shop", "".join(seller.split()), public_name or "")
 

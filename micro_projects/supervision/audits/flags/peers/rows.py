@@ -8,6 +8,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from micro_projects.deliberation.council.recusals.rules import Location
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.money_rules import Bid
 
 
@@ -47,6 +48,8 @@ class Work:
     unsolved: float | None = None
     """The share of residents who did not consider the problem solved."""
     reimbursed: bool = False
+    receipt_ids: list[int] = field(default_factory=list)
+    """The largest last."""
 
     @property
     def parties(self) -> list[Party]:
@@ -121,6 +124,10 @@ class Records:
     assisted: list[Share] = field(default_factory=list)
     bursts: list[Share] = field(default_factory=list)
     nights: list[Share] = field(default_factory=list)
+    replaced_photos: set[int] = field(default_factory=set)
+    """The ids of those `photos` that a correction replaced."""
+    earlier: list[tuple[frozenset[str], Records]] = field(default_factory=list)
+    """The versions before corrections, each with the codes that differ in it."""
 
     def restrict(self, codes: Container[str]) -> Records:
         """Return a copy with only these projects and their steps, quotations and prices."""
@@ -133,6 +140,7 @@ class Records:
         )
 
 
+@unpacks_until("about")
 class Lead(NamedTuple):
     """A flag row: what stands out, with its figure and the figure it is compared with."""
 
@@ -150,6 +158,7 @@ class Lead(NamedTuple):
     url: str = ""
     about: str = ""
     """The code of the batch against which a finding would be raised, if `url` is empty."""
+    is_corrected: bool = False
 
     @property
     def codes(self) -> str:

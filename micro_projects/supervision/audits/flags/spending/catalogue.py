@@ -8,7 +8,11 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.check import Check
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    keep_earlier_leads,
+)
 from micro_projects.supervision.audits.flags.spending import delivery_rules, match_rules, receipt_rules
 from micro_projects.supervision.audits.flags.spending.rows import Claim, Observation, Spending
 
@@ -16,11 +20,13 @@ Rule = Callable[[Spending], Iterable[Observation]]
 _COLUMNS = (("title", N_("项目"), "text"), ("sentence", N_("实际情况"), "text"))
 
 
+@unpacks_until("observation")
 class SpendingLead(NamedTuple):
     """A flag row: an observation about a project."""
 
     title: str
     observation: Observation
+    is_corrected: bool = False
 
     @property
     def url(self) -> str:
@@ -143,7 +149,7 @@ RULES: dict[Check, Rule] = {
 
 
 def find_leads(spending: Spending) -> dict[str, list[SpendingLead]]:
-    """Return each flag's distinct leads about the claims, the largest claim first."""
+    """Return each flag's distinct leads about the claims, the largest claim first, then the corrected ones."""
     claims = {claim.code: claim for claim in spending.claims}
     leads = {}
     for check, rule in RULES.items():
@@ -152,4 +158,10 @@ def find_leads(spending: Spending) -> dict[str, list[SpendingLead]]:
         )
         distinct = {(row.codes, row.key): row for row in rows}
         leads[check.code] = sorted(distinct.values(), key=lambda row: -claims[row.observation.code].spent)
+    for changed, earlier in spending.earlier:
+        found = {
+            flag: [row._replace(title=claims[row.observation.code].title) for row in flag_rows]
+            for flag, flag_rows in find_leads(earlier).items()
+        }
+        keep_earlier_leads(leads, found, changed, lambda row: (row.codes, row.key))
     return leads

@@ -27,7 +27,15 @@ from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.supervision.audits.flags.earlier_queries import load_history
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Undone,
+)
 from micro_projects.supervision.audits.flags.scope import is_district, subjects
+from micro_projects.supervision.audits.flags.spending.earlier_spending import (
+    StoredReceipt,
+    iter_earlier_spending,
+)
 from micro_projects.supervision.audits.flags.spending.match_rules import HISTORY_DAYS
 from micro_projects.supervision.audits.flags.spending.rows import BudgetRow, Claim, Expense, Line, Spending
 from micro_projects.supervision.audits.flags.spending.seller_queries import mark_sellers
@@ -38,21 +46,26 @@ HAS_RECORD = (Project.purchase != "") | exists().where(DeliveryLine.project_id =
 """The condition that a project has receipts, sessions or counted goods."""
 
 
-def load_spending(paths: Sequence[str]) -> Spending:
-    """Return the areas' claims, with the district's receipts of their time."""
+def load_spending(paths: Sequence[str], history: Sequence[Undone] | None = None) -> Spending:
+    """Return the areas' claims, with the district's receipts of their time and their earlier versions."""
     in_area = subjects("project", paths, is_district(paths))
     claims = {row.code: _build_claim(row) for row in db.session.execute(_select_claims(paths).where(in_area))}
     if not claims:
         return Spending([], [])
     _add_lines(claims, in_area)
     _add_budgets(claims, in_area)
-    expenses = _list_expenses(min(claim.approved_on for claim in claims.values()) - timedelta(HISTORY_DAYS))
+    history = load_history() if history is None else history
+    since = min(claim.approved_on for claim in claims.values()) - timedelta(HISTORY_DAYS)
+    receipts = _list_receipts(since, [row.record_id for row in history if row.kind == "receipt"])
+    expenses = [receipt.expense for receipt in receipts if receipt.stands]
     for expense in expenses:
         if claim := claims.get(expense.code):
             claim.expenses.append(expense)
-    if reimbursed := [claim for claim in claims.values() if claim.expenses]:
+    earlier = list(iter_earlier_spending(list(claims.values()), receipts, history))
+    rewound = [claim for changed, spending in earlier for claim in spending.claims if claim.code in changed]
+    if reimbursed := [claim for claim in (*claims.values(), *rewound) if claim.expenses]:
         mark_sellers(reimbursed, paths)
-    return Spending(list(claims.values()), expenses)
+    return Spending(list(claims.values()), expenses, earlier)
 
 
 def _select_claims(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
@@ -120,6 +133,7 @@ def _build_claim(row: Any) -> Claim:
         roll_size=row.roll_size or 0,
         satisfied=row.satisfied or 0,
         claimant=row.name,
+        contracted=row.amount.fen,
         first_photo_on=row.photographed.astimezone(ZONE).date() if row.photographed and began_here else None,
     )
 
@@ -138,7 +152,7 @@ def _add_lines(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> Non
     )
     query = (
         select(SubjectRow.code, DeliveryLine.delivered_on, DeliveryLine.title_told, DeliveryLine.quantity)
-        .add_columns(reused.scalar_subquery())
+        .add_columns(reused.scalar_subquery(), DeliveryLine.id)
         .join_from(DeliveryLine, SubjectRow, SubjectRow.id == DeliveryLine.project_id)
         .join(Evidence, Evidence.id == DeliveryLine.evidence_id)
         .join(Milestone, Milestone.id == Evidence.milestone_id)
@@ -146,9 +160,10 @@ def _add_lines(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> Non
         .where(~exists().where(later.milestone_id == Milestone.id, later.id > Evidence.id))
         .order_by(DeliveryLine.id)
     )
-    for code, day, title, quantity, other_code in db.session.execute(query).all():
+    for code, day, title, quantity, other_code, line_id in db.session.execute(query).all():
         if claim := claims.get(code):
             claim.lines.append(Line(day, title, quantity, other_code or ""))
+            claim.line_ids.append(line_id)
 
 
 def _add_budgets(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> None:
@@ -168,21 +183,30 @@ def _add_budgets(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> N
             claim.budget.append(BudgetRow(item, unit, thousandths // 1000, amount.fen))
 
 
-def _list_expenses(since: date) -> list[Expense]:
-    """Return the district's receipts from this day on, except those of returned and reversed claims."""
+def _list_receipts(since: date, corrected_ids: Sequence[int]) -> list[StoredReceipt]:
+    """Return the district's standing receipts from this day on, and those of any claim with a corrected one."""
     receipt = PurchaseReceipt
+    stands = PaymentRequest.state.not_in(VOID_PAYMENTS)
+    wanted = stands & (receipt.issued_on >= since)
+    if corrected_ids:
+        wanted |= receipt.payment_id.in_(
+            select(receipt.payment_id).where(receipt.id.in_(corrected_ids)).correlate(None)
+        )
     query = (
-        select(SubjectRow.code, receipt.seller_told, receipt.seller, receipt.title_told, receipt.number)
+        select(receipt.id, receipt.payment_id, receipt.file_id, stands)
+        .add_columns(SubjectRow.code, receipt.seller_told, receipt.seller, receipt.title_told, receipt.number)
         .add_columns(receipt.issued_on, cast(receipt.amount, BigInteger))
         .add_columns(func.coalesce(cast(receipt.share, BigInteger), 0), receipt.items, receipt.seller_code)
         .add_columns(receipt.differences != "", func.coalesce(File.perceptual_hash, ""), receipt.buyer)
         .join_from(receipt, SubjectRow, SubjectRow.id == receipt.project_id)
         .join(PaymentRequest, PaymentRequest.id == receipt.payment_id)
         .join(File, File.id == receipt.file_id)
-        .where(PaymentRequest.state.not_in(VOID_PAYMENTS), receipt.issued_on >= since)
+        .where(wanted)
         .order_by(receipt.id)
     )
     return [
-        Expense(code, public_name, normalize_name(seller), *rest)
-        for code, public_name, seller, *rest in db.session.execute(query).all()
+        StoredReceipt(
+            key, payment_id, file_id, is_standing, Expense(code, shown, normalize_name(seller), *rest)
+        )
+        for key, payment_id, file_id, is_standing, code, shown, seller, *rest in db.session.execute(query)
     ]

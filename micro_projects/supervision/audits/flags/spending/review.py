@@ -16,13 +16,19 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.invoices.queries import find_paying_bodies
 from micro_projects.execution.invoices.rules import check_buyer
 from micro_projects.execution.project import parties
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import redacted_text
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.supervision.audits.flags.earlier_queries import load_history
+from micro_projects.supervision.audits.flags.earlier_rules import (
+    Undone,
+)
 from micro_projects.supervision.audits.flags.peers.catalogue import RULES as PEER_RULES
+from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
 from micro_projects.supervision.audits.flags.spending.catalogue import RULES, find_leads
 from micro_projects.supervision.audits.flags.spending.queries import HAS_RECORD, load_spending
@@ -39,9 +45,10 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
     if not rows:
         return Markup()
     projects = [project for project, _version in rows]
-    spending = load_spending(sorted({project.path for project in projects}))
+    history = load_history()
+    spending = load_spending(sorted({project.path for project in projects}), history)
     claims = {claim.code: claim for claim in spending.claims}
-    leads = _collect_leads(projects, spending)
+    leads = _collect_leads(projects, spending, history)
     versions = [version for _project, version in rows if version]
     texts = {
         version.proposal_id: redacted_text.redact_text(version.words, redacted)
@@ -50,13 +57,13 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
     reviews = [
         {
             "project": project,
-            "text": texts.get(project.proposal_id or 0),
+            "text": apply_description(project, texts[version.proposal_id]) if version else None,
             "claim": claims[project.code],
             "spent": Money(claims[project.code].spent),
             "leads": leads[project.code],
             "has_wrong_buyer": not only_flagged and _has_wrong_buyer(project, claims[project.code].expenses),
         }
-        for project in projects
+        for project, version in rows
         if leads[project.code] or not only_flagged
     ]
     page = render_template("supervision/audits/flags/_review.html", reviews=reviews, named=only_flagged)
@@ -97,22 +104,24 @@ def _list_reviewed(codes: Collection[str], actor: Actor) -> list[tuple[Project, 
     ]
 
 
-def _collect_leads(projects: Sequence[Project], spending: Spending) -> dict[str, list[tuple[str, str]]]:
-    """Return (flag's name, sentence) by project code."""
-    leads: dict[str, list[tuple[str, str]]] = {project.code: [] for project in projects}
+def _collect_leads(
+    projects: Sequence[Project], spending: Spending, history: Sequence[Undone]
+) -> dict[str, list[tuple[str, str, bool]]]:
+    """Return (flag's name, sentence, whether it rests on a corrected value) by project code."""
+    leads: dict[str, list[tuple[str, str, bool]]] = {project.code: [] for project in projects}
     found = find_leads(spending)
     for check in RULES:
         for lead in found[check.code]:
             if lead.observation.code in leads:
-                leads[lead.observation.code].append((_(check.name), lead.sentence))
-    records = load_nearby_records(projects)
-    for check, rule in PEER_RULES.items():
-        matched: dict[str, set[str]] = defaultdict(set)
-        for match in rule(records) if check.code in MATCHES else ():
+                leads[lead.observation.code].append((_(check.name), lead.sentence, lead.is_corrected))
+    matches = find_peer_leads(load_nearby_records(projects, history), only=MATCHES)
+    for check in PEER_RULES:
+        matched: dict[tuple[str, bool], set[str]] = defaultdict(set)
+        for match in matches.get(check.code, ()):
             for code in leads.keys() & set(match.subjects):
-                matched[code].update(match.subjects)
-        for code, subjects in matched.items():
+                matched[code, match.is_corrected].update(match.subjects)
+        for (code, is_corrected), subjects in matched.items():
             others = _("、").join(sorted(subjects - {code})[:5])
             reference = " " + _("另见%(codes)s。", codes=others) if others else ""
-            leads[code].append((_(check.name), _(check.why) + reference))
+            leads[code].append((_(check.name), _(check.why) + reference, is_corrected))
     return leads

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from typing import NamedTuple
+
+from micro_projects.kernel.tuples import unpacks_until
 
 
 class Expense(NamedTuple):
@@ -85,6 +87,9 @@ class Claim:
     related_sellers: set[str] = field(default_factory=set)
     """Seller keys. Who they are related to, and how, never reaches the rules."""
     suspended_sellers: set[str] = field(default_factory=set)
+    contracted: int = 0
+    """The contract sum without variations, or a reimbursement's ceiling."""
+    line_ids: list[int] = field(default_factory=list)
 
     @property
     def promise(self) -> str:
@@ -102,11 +107,14 @@ class Claim:
         return sum(line.quantity for line in self.lines)
 
 
+@unpacks_until("expenses")
 class Spending(NamedTuple):
     """The claims of whole communities, and the district's receipts to compare them with."""
 
     claims: list[Claim]
     expenses: list[Expense]
+    earlier: Sequence[tuple[frozenset[str], Spending]] = ()
+    """The versions before corrections, each with the codes of the projects that differ in it."""
 
 
 class Observation(NamedTuple):

@@ -1,0 +1,198 @@
+"""A correction adds to a project's history, and checks, prints and exports read all of it."""
+
+import csv
+import io
+from datetime import timedelta
+
+import pytest
+
+from builders.corrections import CorrectionForms
+from builders.invoices import make_contents
+from builders.projects import Works
+from micro_projects.community.files.models import File
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt
+from micro_projects.demo.visitor import Stuck
+from micro_projects.disclosure.corrections import queries as correction_queries
+from micro_projects.disclosure.open_data import export
+from micro_projects.execution.contracts.correctable import SignedContract
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
+from support.plain_sql import assert_sql_rejected
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+MARK = "疑点来自更正前的内容"
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    builder = Works(inside, clock, founded)
+    builder.begin(Ruleset(procedure="simplified", by_kind=True, small_repairs=True))
+    builder.oversee()
+    return builder
+
+
+@pytest.fixture
+def forms(works):
+    return CorrectionForms(works)
+
+
+def draw_uploads(*names):
+    return {name: ("photo", draw_receipt(name)) for name in names}
+
+
+def list_leads(works, flag):
+    db.session.rollback()
+    return evaluate_flags([works.project.path], works.now, only=flag).flags[0].rows
+
+
+def read_table(forms, name):
+    return list(csv.DictReader(io.StringIO(forms.download(f"/open-data/FT-LH/2026/{name}.csv"))))
+
+
+def accept(forms, **fields):
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept", **fields)
+
+
+@pytest.mark.each_database
+def test_a_paid_invoice_stays_used_after_it_is_corrected_away(works, forms):
+    other = works.born(Money.yuan(6_000), "service", "resident02").code
+    code = works.born(Money.yuan(6_000), "service").code
+    day = works.today()
+    invoice = make_contents(issued_on=day, total=Money.yuan(5_800), buyer="", buyer_code="")
+    typed = {
+        "receipts-0-seller": invoice.seller,
+        "receipts-0-number": invoice.number,
+        "receipts-0-issued_on": str(day),
+    }
+    forms.record_purchase(scan=build_invoice_pdf(invoice), **typed)
+    accept(forms)
+    works.pass_days(14)
+    forms.submit("finance", "/purchase/settle")
+    changes = {"seller": "白云超市", "number": "77001", "issued_on": str(works.today())}
+    forms.correct("worker1", code, "receipt", changes, {"new-file_id": ("scan", draw_receipt("other"))})
+    table = (invoice.seller, "白云超市", "已换为新文件", "不能再次使用")
+    pending = forms.read(f"/corrections/{code}", "officer").text
+    assert all(text in pending for text in (*table, "查看原来的文件", "查看新上传的文件"))
+    forms.confirm("officer", code)
+    history = forms.read(f"/corrections/{code}")
+    assert all(text in history.text for text in table)
+    assert "/files/" not in history.html
+    assert forms.open("", "/dossier.pdf").file.startswith(b"%PDF")
+    works.code = other
+    for scan in (build_invoice_pdf(invoice), draw_receipt("retyped")):
+        with pytest.raises(Stuck, match=code):
+            forms.record_purchase(scan=scan, **typed)
+
+
+def test_leads_survive_corrections_and_an_unpaid_receipt_is_freed_with_one(works, forms):
+    code = works.born(Money.yuan(6_000), "service").code
+    forms.record_purchase(**{"receipts-0-title": "购物卡"})
+    (before,) = list_leads(works, "barred_item")
+    forms.correct("worker1", code, "receipt", {"title": "购物"})
+    forms.correct("worker1", code, "receipt", {"amount": "5700", "number": "77001"})
+    forms.confirm("finance", code)
+    (after,) = list_leads(works, "barred_item")
+    assert (before.is_corrected, after.is_corrected, after.key) == (False, True, before.key)
+    forms.cosign()
+    for page in (
+        forms.open("officer", "/acceptance/accept"),
+        forms.read("/audit/flags/barred_item", "auditor"),
+    ):
+        assert "购物卡" in page.text
+        assert MARK in page.text
+    works.born(Money.yuan(6_000), "service", "resident02")
+    forms.record_purchase()
+    repeated = {(lead.observation.code, lead.is_corrected) for lead in list_leads(works, "repeated_receipt")}
+    assert repeated == {(code, True), (works.code, True)}
+    photo = correction_queries.get_record(works.code, "photos").list_fields()[0]
+    forms.correct("worker1", works.code, "photos", {}, draw_uploads(f"new-{photo.name}"))
+    forms.confirm("officer", works.code)
+    assert [lead.is_corrected for lead in list_leads(works, "reused_photo")] == [True]
+
+
+@pytest.mark.parametrize("by_older_release", [False, True])
+def test_a_later_end_date_states_the_lost_penalty_and_all_delays_agree(
+    works, forms, by_older_release, monkeypatch, tmp_path
+):
+    code = works.born(kind="works").registered().procuring().quoted().awarded().contracted().executing().code
+    works.pass_days((project_queries.contract(works.project.id).ends_on - works.today()).days + 10)
+    works.verified(1, 2).accepted()
+    assert read_table(forms, "projects")[0]["days_late"] == "10"
+    if by_older_release:  # which changed nothing but the contract
+        monkeypatch.delattr(SignedContract, "list_outdated")
+    end = str(works.today() + timedelta(days=1))
+    pending = forms.correct("officer", code, "contract", {"ends_on": end, "milestones-1-due_on": end})
+    for page in (pending, forms.confirm("finance", code)):
+        assert "由10天变为0天" in page.text
+        assert "违约金由¥80.00变为¥0.00" in page.text
+    works.pass_days(1)
+    assert ("与原始记录不一致" in forms.read("/letters", "officer").text) == by_older_release
+    if by_older_release:
+        assert "需要重新计算" in forms.correct("officer", code, "delay", {"recounted": "y"}).text
+        forms.confirm("finance", code)
+    assert "需要重新计算" not in forms.read(f"/corrections/{code}").text
+    assert forms.connect().get(f"/api/v1/notices/{code}-E3").json()["facts"]["days_late"] == 0
+    assert (
+        read_table(forms, "projects")[0]["days_late"]
+        == read_table(forms, "milestones")[1]["days_late"]
+        == "0"
+    )
+    summary = correction_queries.get_record(f"{code}-E1", "notice").list_fields()[0].value
+    for change in ({"summary": summary.replace("青禾", "白云")}, {"reason": "改由白云公司承接"}):
+        with pytest.raises(Stuck, match="不能只改公示"):
+            forms.correct("worker1", f"{code}-E1", "notice", change)
+    forms.assert_sound(tmp_path, code)
+
+
+def test_a_corrected_quantity_reaches_the_notice_and_the_dossier(works, forms, tmp_path):
+    code = works.born(Money.yuan(6_000), "goods").code
+    forms.record_purchase()
+    accept(forms, maintainer="莲花物业", signed_by="陈主任")
+    (field,) = correction_queries.get_record(code, "quantities").list_fields()
+    assert "合计由40更正为4" in forms.correct("worker1", code, "quantities", {field.name: "4"}).text
+    assert_sql_rejected("delivery_line_no_update", "UPDATE delivery_line SET quantity = 4")
+    forms.confirm("officer", code)
+    assert "到货4件" in forms.read(f"/notices/{code}-E3").text
+    (delivered,) = export.dataset(works.founded.place(), 2026).of("project.delivered")
+    assert delivered.text.endswith("共4件。")
+    assert delivered.facts["deliveries"][0]["quantity"] == 4
+    assert forms.open("", "/dossier.pdf").file.startswith(b"%PDF")
+    forms.assert_sound(tmp_path, code)
+
+
+@pytest.mark.each_database
+def test_a_repairs_photo_is_previewed_and_two_people_replace_it_after_payment(works, forms, tmp_path):
+    code = works.born(Money.yuan(3_000), "works").code
+    receipt = {"seller": "街坊五金店", "title": "修台阶", "amount": "2800", "issued_on": str(works.today())}
+    typed = {"text": "修好了。", "declared": "y"} | {
+        f"receipts-0-{name}": value for name, value in receipt.items()
+    }
+    files = draw_uploads("before", "after", "receipts-0-scan")
+    worker = forms.sign_in("worker1")
+    form = worker.get(f"/projects/{code}/purchase").form("/purchase")
+    preview = worker.client.post(f"/projects/{code}/purchase", data=form.values | typed, files=files)
+    assert preview.text.count("data:image/jpeg") == 2  # not the private scan
+    forms.submit("worker1", "/purchase", files, **typed)
+    accept(forms, maintainer="莲花物业", signed_by="陈主任")
+    works.pass_days(14)
+    forms.submit("finance", "/purchase/settle")
+    acceptance = project_queries.acceptance(works.project.id)
+    wrong = db.session.get_one(File, acceptance.after_file_id)
+    name = f"new-photo:{wrong.id}"
+    with pytest.raises(Stuck, match="完全相同"):
+        forms.correct("worker1", code, "photos", {}, {name: files["before"]})
+    forms.correct("worker1", code, "photos", {}, draw_uploads(name))
+    assert_sql_rejected("acceptance_fixed", "UPDATE acceptance SET after_file_id = before_file_id")
+    forms.confirm("officer", code)
+    right = db.session.get_one(File, acceptance.after_file_id)
+    assert (wrong.public, right.public, right.alt) == (False, True, wrong.alt)
+    for tail in ("", "/delivery", "/acceptance"):
+        page = forms.open("", tail).html
+        assert (wrong.token in page, right.token in page) == (False, True)
+    assert forms.open("", "/dossier.pdf").file.startswith(b"%PDF")
+    forms.assert_sound(tmp_path, code)
