@@ -53,7 +53,7 @@ class ApprovalTable(ProposalTable):
     """Approves or refuses the selected proposals."""
 
     title = N_("批量审定")
-    introduction = N_("一起审定的提案，共同的内容只填一次。")
+    introduction = N_("审定是核对程序后批准立项。一起审定的提案，共同的内容只填一次。")
     permission = "proposal.decide"
     record_endpoint = "proposals.decision"
     columns = (Column(N_("审定"), ("approved",), ("ground", "reason"), N_("依据和理由")),)

@@ -90,7 +90,7 @@ class ConditionRow(RowForm):
     consent_note = TextAreaField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
     site = StringField(_l("哪一处场地"), [at_most(120), reject_personal_numbers])
     consent_document = FormField(DocumentForm, _l("与上面不同的，在这里另填"))
-    maintainer = SelectField(_l("管养承诺"), choices=ANSWERS, default="")
+    maintainer = SelectField(_l("后续维护承诺"), choices=ANSWERS, default="")
     maintainer_note = TextAreaField(
         _l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers]
     )
@@ -141,7 +141,7 @@ class BaseConditionTable(ProposalTable):
         else:
             form.drop("hazard", "precaution")
         if proposal.kind not in ("service", "goods") or not self.cycle.pack.by_kind:
-            form.unfolded = ("yearly_cost",)
+            form.unfolded = ("maintainer", "yearly_cost")
         # The author may have left the category to screening.
         categories = [proposal.kind] if proposal.kind else KINDS
         for kind in rules.WRITTEN:
@@ -212,13 +212,13 @@ class ConditionTable(BaseConditionTable):
     columns = (
         Column(N_("风险评估"), ("risk", "hazard"), ("precaution",), N_("防范措施")),
         Column(
-            N_("场地权利人书面同意"),
+            N_("场地产权方书面同意"),
             ("consent", "consent_note"),
             ("site", "consent_document"),
             N_("场地和文件"),
         ),
         Column(
-            N_("管养单位承诺"),
+            N_("后续维护承诺"),
             ("maintainer", "maintainer_note"),
             ("yearly_cost", "maintainer_document"),
             N_("费用和文件"),

@@ -19,7 +19,7 @@ from micro_projects.deliberation.discussion.amendments.actions import suggest_me
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refused, require
-from micro_projects.proposals.conditions.rules import ASPECTS, HAZARDS, USUAL_REASONS, WRITTEN, can_record
+from micro_projects.proposals.conditions.rules import ASPECTS, HAZARDS, can_record
 from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, offer_grounds
 from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening
@@ -82,11 +82,10 @@ class ScreeningTable(BaseConditionTable):
         ),
         Column(
             N_("风险、场地和维护"),
-            ("hazard",),
+            ("hazard", "consent"),
             (
                 "risk",
                 "precaution",
-                "consent",
                 "site",
                 "consent_note",
                 "maintainer",
@@ -173,10 +172,6 @@ class ScreeningTable(BaseConditionTable):
         form.drop(*(name for name, is_wanted in wanted.items() if not is_wanted))
         if may_be_small and self.has_conditions:
             self.suggest_answers(form, proposal, ROW_FIELDS)
-            unusual = [
-                kind for kind in WRITTEN if not (ruleset.by_kind and (kind, proposal.kind) in USUAL_REASONS)
-            ]
-            form.unfolded = (*form.unfolded, *unusual)
             # With a row's own documents, a full page would exceed the limit on form parts.
             form.drop("consent_document", "maintainer_document")
         else:

@@ -149,7 +149,7 @@ class Town:
             assert notice.gate_confirmed_at is not None
             ends, opens = notice.ends_at, notice.gate_confirmed_at
         self.go(ends + timedelta(hours=9))
-        if "/letter-box" in worker.get(path).html:
+        if worker.get(path).form("/letter-box"):
             worker.submit(path, "/letter-box")
         self.go(opens + timedelta(minutes=1))
 

@@ -38,7 +38,7 @@ def render_deliberation(proposal: Proposal, actor: Actor | None, now: datetime) 
     )
     price = overview.opinions.get("price")
     return DeliberationSections(
-        discussion=_render_discussion(proposal, actor, overview, context)
+        discussion=_render_discussion(proposal, actor, overview, context, now)
         if has_posts or context["takes_comments"]
         else "",
         assessments=_render_assessments(proposal, actor, overview, now),
@@ -59,10 +59,13 @@ def _render_discussion(
     actor: Actor | None,
     overview: page_queries.DiscussionOverview,
     context: dict[str, Any],
+    now: datetime,
 ) -> Markup:
     form = CommentOrQuestionForm(formdata=None) if context["may_post"] else None
     if form is not None and not context["takes_questions"]:
         form.drop_questions()
+    elif form is not None and display.lacks_committee(proposal, now):
+        form.drop_committee()
     acts_as_author = actor is not None and (authorship.is_author(actor, proposal) or context["may_assist"])
     may_merge = acts_as_author and amendment_actions.may_merge(proposal)
     return Markup(  # nosec B704 - a template of ours, escaped there

@@ -206,7 +206,7 @@ LABELS = voting_labels.LABELS | {
     "location": N_("地点"),
     "log": N_("日志"),
     "masked_notices": N_("改用占位文字的公示"),
-    "log_root": N_("日志根值"),
+    "log_root": N_("日志校验值"),
     "log_size": N_("日志条数"),
     "lost_first": N_("暂缺的第一条"),
     "lost_last": N_("暂缺的最后一条"),

@@ -84,7 +84,7 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
     if proof.key:
         lines += [
             (_("检查点"), _("日志前 %(n)s 条，根值如下", n=proof.size)),
-            (_("日志根值"), group_hex_digits(proof.root.hex())),
+            (_("日志校验值"), group_hex_digits(proof.root.hex())),
             (_("公钥指纹"), group_hex_digits(browser_verification_assets.fingerprint(proof.key))),
             (_("核对页校验值"), group_hex_digits(browser_verification_assets.page_hash())),
         ]

@@ -202,7 +202,7 @@ class ConsentForm(_DocumentForm):
     """Form for recording the site owner's consent."""
 
     party = RadioField(
-        _l("场地权利人或管理单位"),
+        _l("场地产权方或管理单位"),
         [require_choice()],
         choices=[SelectChoice(code, _l(label)) for code, label in PARTIES.items()],
     )

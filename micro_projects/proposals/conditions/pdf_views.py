@@ -50,7 +50,7 @@ def _build_promise_document(code: str, kind: str) -> Document:
         documents.blanks(_("同意使用的场地和条件") if consent else _("管养什么、从哪天起、每年费用"), 4),
         documents.signatures(
             [
-                _("场地权利人（签字，单位盖章）") if consent else _("管养单位（盖章）"),
+                _("场地产权方（签字，单位盖章）") if consent else _("管养单位（盖章）"),
                 _("联系电话"),
                 _("日期"),
             ]
@@ -64,5 +64,5 @@ def _build_promise_document(code: str, kind: str) -> Document:
             )
         ),
     ]
-    title = _("场地权利人同意书") if consent else _("管养单位承诺书")
+    title = _("场地产权方同意书") if consent else _("管养单位承诺书")
     return Document(title, details.place.name, proposal.code, text.made_at, pieces)

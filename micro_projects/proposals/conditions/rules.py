@@ -13,8 +13,8 @@ from micro_projects.kernel.refusal import N_, Refusal
 CONDITIONS = {
     "risk": N_("风险评估"),
     "legality": N_("合法性意见"),
-    "consent": N_("场地权利人书面同意"),
-    "maintainer": N_("管养单位承诺"),
+    "consent": N_("场地产权方书面同意"),
+    "maintainer": N_("后续维护承诺"),
 }
 """The required conditions; each must cover the current version."""
 

@@ -211,7 +211,7 @@ class ScreenForm(OpenFieldsForm):
     reason = TextAreaField(
         _l("理由"),
         [required(), at_most(rules.LONGEST_TEXT), reject_personal_numbers],
-        description=_l("会公开。只谈形式要件和条款，不评价好坏；不要写个人的姓名、电话、住址。"),
+        description=_l("会公开。只写材料是否齐全、是否符合规定，不评价好坏；不要写个人的姓名、电话、住址。"),
     )
 
     def validate_ground(self, field: SelectField) -> None:

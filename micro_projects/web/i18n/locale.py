@@ -19,7 +19,7 @@ from micro_projects.web import site_identity, sole_community
 from micro_projects.web.i18n import id_cards
 from micro_projects.web.i18n.compiler import load_compiled
 from micro_projects.web.i18n.lang_attributes import mark_chinese_text
-from micro_projects.web.i18n.standalone import reword_chinese, reword_english
+from micro_projects.web.i18n.standalone import mentions_office, omit_offices, reword_chinese, reword_english
 
 LOCALES = {"zh": "zh_Hans_CN", "en": "en"}
 COOKIE = "lang"
@@ -152,7 +152,10 @@ class _StandaloneTranslations(NullTranslations):
 
     def pgettext(self, context: str, message: str) -> str:
         """Translate a message within a context."""
-        return message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
+        translated = (
+            message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
+        )
+        return omit_offices(translated) if mentions_office(message) else translated
 
     ugettext = gettext
     ungettext = ngettext
@@ -170,18 +173,23 @@ def name_programme(message: str, translated: str) -> str:
 
 
 def adapt_to_site(message: str, translated: str) -> str:
-    """Fit a translation to the programme's name and the community's use of ID cards. User text is unaffected."""
+    """Fit a translation to the programme's name and the community's ID cards and offices. User text is unaffected."""
     if (
         id_cards.asks_for_id_card(str(message))
         and not id_cards.uses_id_numbers()
         and in_english(message) != message
     ):
-        translated = (
-            _build_plural_message(id_cards.omit_id_card(translated.written))
-            if isinstance(translated, PluralMessage)
-            else id_cards.omit_id_card(translated)
-        )
+        translated = _rewrite(translated, id_cards.omit_id_card)
+    if sole_community.get().standalone and mentions_office(str(message)) and in_english(message) != message:
+        translated = _rewrite(translated, omit_offices)
     return name_programme(message, translated)
+
+
+def _rewrite(translated: str, change: Callable[[str], str]) -> str:
+    """Change a translation's words, keeping its inline plurals."""
+    if isinstance(translated, PluralMessage):
+        return _build_plural_message(change(translated.written))
+    return change(translated)
 
 
 def translate_signed(message: str) -> str:

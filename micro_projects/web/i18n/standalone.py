@@ -1,6 +1,7 @@
 """A standalone council's words for the sub-district and the district: its own approver and reviewer.
 
 `doctor` renders signed log entries again with `_CHINESE`, so existing replacements there must not change.
+Pages also leave out the counter and the departments that such a council lacks; signed text keeps them.
 """
 
 from __future__ import annotations
@@ -24,6 +25,55 @@ _ENGLISH = (
     (r"district(('s)? officer?)?", "reviewer"),
     (r"District( officer?)?", "Reviewer"),
 )
+_COUNTER = "(?:您所在)?(?:社区的?)?(?:服务)?(?<![新动])(?<!程序的)窗口"  # zh only
+"""Not a window on the screen, which is the same word."""
+_CHINESE_OFFICES = (
+    (
+        "^窗口(?=$|、|办理|代办)|(?<=网上和)窗口|(?<=[、，；])窗口(?=的回答|和信件|或写信)|在窗口(?:当面)?(?=[代答])",
+        "当面",
+    ),  # zh only
+    ("服务窗口的?(?=地址|电话)", "联系"),  # zh only
+    ("^社区服务窗口$", "居民议事会"),  # zh only
+    ("到代办窗口", "到代办页"),  # zh only
+    ("到窗口来", "前来"),  # zh only
+    ("(?<=哪个社区)的窗口", ""),  # zh only
+    ("(?<=的社区)的服务窗口", "找工作人员"),  # zh only
+    (f"(?<=交)到{_COUNTER}", "给工作人员"),  # zh only
+    (f"[到在]{_COUNTER}(?:，?[由请]?工作人员)?", "找工作人员"),  # zh only
+    (f"{_COUNTER}(?:的?工作人员)?", "工作人员"),  # zh only
+    ("社区居委会", "社区工作者"),  # zh only
+    ("在居委会(?=当众)", ""),  # zh only
+    ("复核人的拨款文件", "出资方的拨款文件"),  # zh only
+    ("(?:(?<=[一两]个)|(?<=办理|您的|自己|认的))部门", "岗位"),  # zh only
+    ("^区级部门$", "复核人"),  # zh only
+)
+_PLACE = r"(?:the|your|its) (?:community(?:['’]s)? )?(?:service )?(?:counter|desk)\b"
+_ENGLISH_OFFICES = (
+    (rf"\b(staff(?: member)?) at {_PLACE}", r"\1"),
+    (rf"\b([Aa]sk) at {_PLACE}", r"\1 the staff"),
+    (rf"\bat {_PLACE}", "in person"),
+    (rf"\bAt {_PLACE}|^Counter$", "In person"),
+    (rf"\b{_PLACE}", "a staff member"),
+    (rf"(?i)\b{_PLACE}|^Community counter$", "A staff member"),
+    ("^Service counters$", "Addresses"),
+    (r"'s counter\b| \(counter\)", ""),
+    ("community committee", "community worker"),
+    ("reviewer's document", "funder's document"),
+    (r"(other|next|one|two|own|Your) (?:department|office)(s?)\b", r"\1 role\2"),
+)
+_OFFICE_WORDS = re.compile("窗口|部门|社区居委会|在居委会|拨款文件")  # zh only
+
+
+def mentions_office(message: str) -> bool:
+    """Return whether a message id may name a counter, committee or department."""
+    return _OFFICE_WORDS.search(message) is not None
+
+
+def omit_offices(text: str) -> str:
+    """Name the council's staff and their roles instead, in either language."""
+    for pattern, word in (*_CHINESE_OFFICES, *_ENGLISH_OFFICES):
+        text = re.sub(pattern, word, text)
+    return text
 
 
 def reword_chinese(text: str) -> str:

@@ -226,7 +226,7 @@ def test_tasks_and_deliberation_notice_list_missing_conditions(story: Story) -> 
     for who in ("officer", "worker1"):
         items = [i for i in list_proposal_tasks(story.as_(who), story.now) if i.what == next_steps.CONDITIONS]
         assert [i.deadline for i in items] == [deadline]
-        assert items[0].facts["lacking"] == "风险评估、场地权利人书面同意、管养单位承诺"
+        assert items[0].facts["lacking"] == "风险评估、场地产权方书面同意、后续维护承诺"
     [own] = list_proposal_tasks(story.as_("resident01"), story.now)
     assert (own.what, own.deadline) == (next_steps.CONSENT, deadline)
     with begin_write() as now:

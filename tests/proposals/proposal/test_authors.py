@@ -117,7 +117,7 @@ def test_proposal_form_names_next_batch_after_cut_off(story: Story, client: Clie
 def test_consent_and_maintenance_forms_are_available_as_pdf(story: Story, client: Client) -> None:
     code = story.deliberating().code
     assert f"/proposals/{code}/conditions/consent.pdf" in client.get(f"/proposals/{code}/conditions").text
-    for kind, title in (("consent", "场地权利人同意书"), ("maintainer", "管养单位承诺书")):
+    for kind, title in (("consent", "场地产权方同意书"), ("maintainer", "管养单位承诺书")):
         printed = client.get(f"/proposals/{code}/conditions/{kind}.pdf").data
         (page,) = PdfReader(BytesIO(printed)).pages
         assert title in page.extract_text()

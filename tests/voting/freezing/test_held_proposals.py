@@ -115,7 +115,7 @@ def test_deferred_proposal_lists_its_missing_conditions(story, client):
     late = story.advance({"长者饭堂": 60_000}, ("risk", "legality"))[0]
     story.freeze()
     page = client.get(f"/proposals/{late.code}").get_data(as_text=True)
-    assert "所以顺延。还缺：场地权利人书面同意、管养单位承诺。" in page
+    assert "所以顺延。还缺：场地产权方书面同意、后续维护承诺。" in page
     story.to(story.round.opens_at)
     story.cast_many([story.codes] * 16)
     story.close()

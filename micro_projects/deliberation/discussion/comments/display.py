@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import request
 
 from micro_projects.community.files.models import File
+from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.comments import queries
@@ -26,7 +28,7 @@ from micro_projects.kernel.word_diff import changes
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
-from micro_projects.web import paging
+from micro_projects.web import paging, sole_community
 from micro_projects.web.context import now
 
 NO_STANCE = "none"
@@ -107,3 +109,8 @@ def _build_reply_form(token: str) -> ReplyForm:
     for field in (form.text, form.resident):
         field.id = field.label.field_id = f"{field.name}-{token}"
     return form
+
+
+def lacks_committee(proposal: Proposal, at: datetime) -> bool:
+    """Return whether the proposal belongs to a standalone council that has appointed no committee."""
+    return sole_community.get().standalone and not people_queries.holders(proposal.path, at, ("committee",))

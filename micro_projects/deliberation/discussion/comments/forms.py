@@ -54,6 +54,12 @@ class CommentOrQuestionForm(Form):
         self.stance.choices = [SelectChoice(code, STANCE_LABELS[code]) for code in comment_rules.OFFERED]
         self.stance.description = ""
 
+    def drop_committee(self) -> None:
+        """Offer no question to the committee."""
+        self.stance.choices = [
+            choice for choice in self.stance.choices if choice.value != f"{ASKING}committee"
+        ]
+
     @property
     def asks(self) -> str:
         """The role that the question is addressed to, or an empty string for a comment."""

@@ -92,6 +92,8 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
     context = display.build_discussion_context(proposal_page.proposal, actor)
     if not context["takes_questions"]:
         form.drop_questions()
+    elif display.lacks_committee(proposal_page.proposal, now()):
+        form.drop_committee()
     return render_template(
         "deliberation/discussion/comments/discussion.html",
         **context,
