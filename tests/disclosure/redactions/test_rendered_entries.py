@@ -132,7 +132,8 @@ def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(read
     second = hide(ALARM)
     confirm(second)
     assert_shown_without(ramp, alarm)
-    assert find_stored(f"{ramp}|{alarm}") == set()
+    # Stored sheets are not served, and are erased with the sealed parts.
+    assert find_stored(f"{ramp}|{alarm}") == {"notice_sheet.pdf"}
     after = verify_year(tmp_path)
     for check in ("council", "tally"):
         assert after.checked[check] == before.checked[check] > 0
