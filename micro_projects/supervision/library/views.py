@@ -12,8 +12,10 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
+from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.proposal.redacted_text import redact_version
@@ -108,11 +110,14 @@ def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseRet
     """Return a past project's page with any error, and the HTTP status."""
     entry = queries.past(code)
     by = get_actor_or_none()
-    text = queries.source(entry.past.project_id).text if entry.past.any_withheld else None
+    wish = entry.past.wish
+    if entry.past.any_withheld or wish in PLACEHOLDERS:
+        source = queries.source(entry.past.project_id)
+        wish = apply_description(source.project, redact_version(source.text)).wish if source.text else wish
     page = render_template(
         "supervision/library/past.html",
         past=entry.past,
-        wish=redact_version(text).wish if text else entry.past.wish,
+        wish=wish,
         code=code,
         place=entry.place,
         project_page=page_queries.load_project_page(code),

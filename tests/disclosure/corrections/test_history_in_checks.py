@@ -13,13 +13,16 @@ from micro_projects.community.files.models import File
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt
 from micro_projects.demo.visitor import Stuck
+from micro_projects.disclosure.corrections import actions as correction_actions
 from micro_projects.disclosure.corrections import queries as correction_queries
+from micro_projects.disclosure.corrections.records import Assessment, Edit
 from micro_projects.disclosure.open_data import export
 from micro_projects.execution.contracts.correctable import SignedContract
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -115,38 +118,78 @@ def test_leads_survive_corrections_and_an_unpaid_receipt_is_freed_with_one(works
     assert [lead.is_corrected for lead in list_leads(works, "reused_photo")] == [True]
 
 
-@pytest.mark.parametrize("by_older_release", [False, True])
-def test_a_later_end_date_states_the_lost_penalty_and_all_delays_agree(
-    works, forms, by_older_release, monkeypatch, tmp_path
-):
-    code = works.born(kind="works").registered().procuring().quoted().awarded().contracted().executing().code
+def accept_ten_days_late(works):
+    works.born(kind="works").registered().procuring().quoted().awarded().contracted().executing()
     works.pass_days((project_queries.contract(works.project.id).ends_on - works.today()).days + 10)
-    works.verified(1, 2).accepted()
-    assert read_table(forms, "projects")[0]["days_late"] == "10"
-    if by_older_release:  # which changed nothing but the contract
-        monkeypatch.delattr(SignedContract, "list_outdated")
+    return works.verified(1, 2).accepted().code
+
+
+def read_delays(forms, code):
+    notice = forms.connect().get(f"/api/v1/notices/{code}-E3").json()["facts"]
+    rows = (notice, read_table(forms, "projects")[0], read_table(forms, "milestones")[1])
+    return [int(row["days_late"]) for row in rows]
+
+
+class OlderContract(SignedContract):
+    def list_outdated(self, edit):
+        return ()
+
+
+def correct_as_in_1_2_0(works, record, values):
+    """Publish a correction by two people, without the checks and consequences that were added later."""
+    with begin_write() as now:
+        edit = Edit(values, "写错了", works.as_("officer"), is_clerical=False)
+        correction = correction_actions._store_correction(record, edit, Assessment(), now)
+        correction_actions._apply_correction(
+            works.as_("finance"), correction, record, edit, Assessment(), now
+        )
+
+
+def test_a_later_end_date_states_the_lost_penalty_and_all_delays_agree(works, forms, tmp_path):
+    code = accept_ten_days_late(works)
     end = str(works.today() + timedelta(days=1))
     pending = forms.correct("officer", code, "contract", {"ends_on": end, "milestones-1-due_on": end})
     for page in (pending, forms.confirm("finance", code)):
         assert "由10天变为0天" in page.text
         assert "违约金由¥80.00变为¥0.00" in page.text
-    works.pass_days(1)
-    assert ("与原始记录不一致" in forms.read("/letters", "officer").text) == by_older_release
-    if by_older_release:
-        assert "需要重新计算" in forms.correct("officer", code, "delay", {"recounted": "y"}).text
-        forms.confirm("finance", code)
-    assert "需要重新计算" not in forms.read(f"/corrections/{code}").text
-    assert forms.connect().get(f"/api/v1/notices/{code}-E3").json()["facts"]["days_late"] == 0
-    assert (
-        read_table(forms, "projects")[0]["days_late"]
-        == read_table(forms, "milestones")[1]["days_late"]
-        == "0"
-    )
+    assert read_delays(forms, code) == [0, 0, 0]
     summary = correction_queries.get_record(f"{code}-E1", "notice").list_fields()[0].value
     for change in ({"summary": summary.replace("青禾", "白云")}, {"reason": "改由白云公司承接"}):
         with pytest.raises(Stuck, match="不能只改公示"):
             forms.correct("worker1", f"{code}-E1", "notice", change)
     forms.assert_sound(tmp_path, code)
+    assert "与原始记录不一致" not in forms.read("/letters", "officer").text
+
+
+def test_disagreements_left_by_older_corrections_are_reported_and_repaired(works, forms, tmp_path):
+    code = accept_ten_days_late(works)
+    contract = OlderContract(**vars(correction_queries.get_record(code, "contract")))
+    correct_as_in_1_2_0(works, contract, dict.fromkeys(("ends_on", "milestones-1-due_on"), works.today()))
+    notice = correction_queries.get_record(f"{code}-E1", "notice")
+    summary = notice.list_fields()[0].value
+    correct_as_in_1_2_0(works, notice, {"summary": summary.replace("青禾", "白云")})
+    works.pass_days(1)
+    assert forms.read("/letters", "officer").text.count("与原始记录不一致") == 2
+    assert read_delays(forms, code)[:2] == [10, 10]
+    for corrected, kind, values, warning in (
+        (code, "delay", {"recounted": "y"}, "需要重新计算"),
+        (notice.code, "notice", {"summary": summary}, "与原始记录不符"),
+    ):
+        assert warning in forms.correct("officer", corrected, kind, values).text
+        assert warning not in forms.confirm("finance", corrected).text
+    assert read_delays(forms, code) == [0, 0, 0]
+    assert "白云" not in forms.read(f"/notices/{notice.code}").text
+    forms.assert_sound(tmp_path, code)
+
+
+def test_split_contracts_stay_flagged_after_one_is_corrected_below_the_limit(works, forms):
+    works.born(kind="works").registered().procuring().quoted().awarded().contracted()
+    works.born(kind="works").procuring().quoted().awarded().contracted()
+    lower = {"amount": "3000", "advance": "0", "milestones-0-amount": "1000", "milestones-1-amount": "2000"}
+    forms.correct("officer", works.code, "contract", lower)
+    forms.confirm("finance", works.code)
+    for flag in ("split", "related"):
+        assert [lead.is_corrected for lead in list_leads(works, flag)] == [True], flag
 
 
 def test_a_corrected_quantity_reaches_the_notice_and_the_dossier(works, forms, tmp_path):
