@@ -9,10 +9,11 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files.models import File
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import rules
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.records import Correctable
+from micro_projects.disclosure.corrections.records import Correctable, Field
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.notices import page_queries
@@ -143,3 +144,10 @@ def find_corrected_code(log_id: int, index: int) -> str | None:
     """Return the code under which a log entry was corrected, or None if it was not."""
     query = select(LogEntry.subject_code).filter_by(log_id=log_id, supersedes=index, kind=rules.ENTRY_KIND)
     return db.session.scalar(query.limit(1))
+
+
+def load_photos(fields: Sequence[Field]) -> dict[str, File]:
+    """Return the photos that these fields hold now, by field name."""
+    names = {field.value: field.name for field in fields if field.type == "photo" and field.value}
+    files = db.session.scalars(select(File).where(File.id.in_(names))) if names else ()
+    return {names[file.id]: file for file in files}

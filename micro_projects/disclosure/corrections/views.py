@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 from flask import g, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
-from sqlalchemy import select
 
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
@@ -114,7 +113,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
             others=[other for other in _filter_offered(records) if other is not record],
             form=form,
             is_draft=is_draft,
-            photos=_load_current_photos(fields),
+            photos={PREFIX + name: photo for name, photo in queries.load_photos(fields).items()},
             extra=format_refusal_lines(refused),
             translate=translate_message,
         )
@@ -155,13 +154,6 @@ def _find_title(records: Sequence[Correctable]) -> str:
 
 def _list_inputs(record: Correctable) -> list[Field]:
     return [field for field in record.list_fields() if not field.derived]
-
-
-def _load_current_photos(fields: Sequence[Field]) -> dict[str, File]:
-    """Return the photo that each upload field would replace, by the form field's name."""
-    names = {field.value: PREFIX + field.name for field in fields if field.type == "photo" and field.value}
-    files = db.session.scalars(select(File).where(File.id.in_(names))) if names else ()
-    return {names[file.id]: file for file in files}
 
 
 def _compute_version(fields: Sequence[Field]) -> int:

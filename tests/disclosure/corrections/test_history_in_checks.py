@@ -33,7 +33,9 @@ MARK = "疑点来自更正前的内容"
 @pytest.fixture
 def works(inside, clock, founded):
     builder = Works(inside, clock, founded)
-    builder.begin(Ruleset(procedure="simplified", by_kind=True, small_repairs=True))
+    builder.begin(
+        Ruleset(procedure="simplified", by_kind=True, small_repairs=True, quotations_from=30_000_00)
+    )
     builder.oversee()
     return builder
 
