@@ -139,7 +139,7 @@ def suggest_merge(by: Actor, survivor: Proposal, duplicates: Sequence[Proposal],
     for proposal in parts:
         require(proposal.state == "screened_in" and proposal.cycle_id == cycle.id, rules.NOT_SCREENED)
         require_no_interest(by, proposal)
-    cut_off = cycle_queries.phases(cycle.id)["proposing"].ends_at
+    cut_off = cycle_queries.phases(cycle.id)["proposing"].ends_at or now
     days = cycle.pack.for_procedure(any(proposal.simplified for proposal in parts)).notice_days["D1"]
     words = proposal_queries.version(survivor.id, survivor.version).words
     due_at = place_queries.due_after(max(now, cut_off), days)
