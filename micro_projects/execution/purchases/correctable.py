@@ -8,8 +8,8 @@ from datetime import datetime
 
 from micro_projects.community.files.actions import replace_file
 from micro_projects.community.people.household_queries import with_households
-from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.execution.funds.year.account_queries import list_closed_batches
 from micro_projects.execution.invoices.forms import InvoiceField
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments.invoice_numbers import normalize_number
@@ -80,7 +80,7 @@ class ClaimedReceipt(Correctable):
             if self.claim.state in project_queries.OPEN_PAYMENTS or edit.values.keys() == {"title"}:
                 return Assessment(confirmers=frozenset({"officer", "finance"}))
             # The vouchers of a closed year are not the spending office's to change among themselves.
-            is_closed = cycle_queries.by_id(self.project.cycle_id or 0).state == "closed"
+            is_closed = bool(list_closed_batches(self.project.cycle_id or 0))
             confirmers = frozenset({"finance", "district" if is_closed else "officer"})
             return Assessment([build_message(STAYS_USED)], confirmers=confirmers)
         require(self.claim.state in project_queries.OPEN_PAYMENTS, ALREADY_PAID)

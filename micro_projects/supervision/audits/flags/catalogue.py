@@ -227,7 +227,7 @@ def evaluate_flags(
     active = {code for code, location in subjects.items() if location.active}
     rows: dict[str, Sequence[Any]] = {}
     compared_at = now
-    history = load_history()
+    history = load_history() if any(location.is_corrected for location in subjects.values()) else []
     if any(check in spending_catalogue.RULES for check in checks):
         rows.update(spending_catalogue.find_leads(load_spending(paths, history)))
     if any(check not in RULES and check.code not in rows for check in checks):

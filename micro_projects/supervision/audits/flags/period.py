@@ -10,6 +10,7 @@ from sqlalchemy import exists, select, true
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 
@@ -39,12 +40,14 @@ class Period(NamedTuple):
 ALL_TIME = Period()
 
 
+@unpacks_until("active")
 class SubjectLocation(NamedTuple):
     """A subject's kind and area, and whether anything was done on it in the period."""
 
     kind: str
     path: str
     active: bool
+    is_corrected: bool = False
 
 
 def locate_subjects(period: Period) -> dict[str, SubjectLocation]:
@@ -56,13 +59,19 @@ def locate_subjects(period: Period) -> dict[str, SubjectLocation]:
     )
     query = (
         select(SubjectRow.id, SubjectRow.code, SubjectRow.kind, SubjectRow.path, SubjectRow.cycle_id)
-        .add_columns((true() if period == ALL_TIME else acted).label("active"))
+        .add_columns((true() if period == ALL_TIME else acted).label("active"), SubjectRow.is_corrected)
         .where(SubjectRow.kind.in_(("cycle", "proposal", "round", "project")))
         .order_by(SubjectRow.id)
     )
     rows = db.session.execute(query).all()
+    corrected = {row.code for row in rows if row.is_corrected}
     if period == ALL_TIME:
-        return {code: SubjectLocation(kind, path, True) for _, code, kind, path, _, _ in rows}
+        return {
+            code: SubjectLocation(kind, path, True, code in corrected) for _, code, kind, path, *_ in rows
+        }
     cycles = {row.cycle_id for row in rows if row.active and row.kind == "proposal"}
     active = {row.code for row in rows if row.active or row.id in cycles}
-    return {code: SubjectLocation(kind, path, code in active) for _, code, kind, path, _, _ in rows}
+    return {
+        code: SubjectLocation(kind, path, code in active, code in corrected)
+        for _, code, kind, path, *_ in rows
+    }
