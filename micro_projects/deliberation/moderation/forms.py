@@ -104,7 +104,7 @@ class AbridgeForm(Form):
 
     passages = TextAreaField(
         _l("要略去的语句"),
-        [at_most(rules.LONGEST_PASSAGES)],
+        [required(), at_most(rules.LONGEST_PASSAGES)],
         description=_l("请从原文复制要略去的语句，每行一处。"),
     )
 

@@ -359,7 +359,7 @@ def abridge(by: Actor, review: ModerationReview, passages: str, now: datetime) -
     _mask_post(review, now)
     texts = mask_queries.list_originals(review.token)
     lines = [line.strip() for line in clean_paragraphs(passages).splitlines() if line.strip()]
-    require(lines or mask_queries.list_files(review.token), rules.NO_PASSAGE, line=1, least=DISTINCT_LENGTH)
+    require(lines, rules.NO_PASSAGE, line=1, least=DISTINCT_LENGTH)
     for number, line in enumerate(lines, 1):
         is_quoted = line in texts or (len(line) >= DISTINCT_LENGTH and any(line in text for text in texts))
         require(is_quoted, rules.NO_PASSAGE, line=number, least=DISTINCT_LENGTH)

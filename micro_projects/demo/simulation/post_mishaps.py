@@ -13,6 +13,7 @@ from micro_projects.demo.simulation.world import World
 
 _FATES: tuple[Fate, ...] = ("hidden", "redacted", "restored")
 _HIDERS = ("moderator", "officer", "district", SUCCESSOR)
+_FINDING = "经办人没有留下询价记录"
 _APPEALS_END = timedelta(days=30)
 _CHAIR_FORMS = ("/votes", "/pass-over", "/call", r"/items/\d+/open", "/put-off", "/close")
 """The first of these that the chair's page offers is the meeting's next step."""
@@ -41,11 +42,15 @@ def hide_post(post: MarkedPost, world: World) -> None:
                 post.review = player.open_result(result).path.rpartition("/")[2]
                 _plan_review(world, post)
                 return
-    raise DeadEndError(f"nobody can hide the {post.kind} on {post.path}")
+    if post.kind != "finding":  # which may concern them all, and then stays
+        raise DeadEndError(f"nobody can hide the {post.kind} on {post.path}")
 
 
 def _plan_review(world: World, post: MarkedPost) -> None:
     world.opinions["review.decide", post.review] = {"outcome": "keep" if post.fate == "restored" else "hide"}
+    world.opinions["review.abridge", post.review] = {
+        "passages": _FINDING if post.fate == "restored" else post.mark
+    }
     world.expects_redaction = True
     if post.fate != "redacted":
         world.opinions["redaction.request", post.review] = {"leave": "1"}
@@ -107,7 +112,7 @@ def raise_finding(world: World, player: Player, task: Task) -> str | None:
     auditor = world.get_player("auditor")
     page = auditor.follow(world.open_record(auditor, task.code), "/oversight", "/findings/new/.*")
     post = add_post(world.posts, "finding", world.rng.choice(_FATES))
-    answers = {"text": post.write("经办人没有留下询价记录", world.rng), "office": "worker"}
+    answers = {"text": post.write(_FINDING, world.rng), "office": "worker"}
     _note_published(world, post, auditor.open_result(auditor.submit(page, answers=answers)).path)
     return ""
 

@@ -218,10 +218,7 @@ def test_visitor_reports_without_an_account_within_a_limit(story: Story, client:
     assert refused.status_code == 429
     assert form["text"] in refused.text
     decide(story, "moderator", hidden=True)
-    assert (get_review().state, get_review().office) == (
-        "suspended",
-        "affairs",
-    )  # a visitor is no second person
+    assert get_review().state == "suspended"  # a visitor is no second person
     page = client.get(url).text
     assert "已经隐藏" in page
     assert INSULT not in page

@@ -385,9 +385,9 @@ def test_one_hiding_covers_a_series_and_one_review_restores_it(works, forms):
     first = schedule(works, weeks=3, title="保健品免费讲座")
     schedule(works, venue="另一处场地", title="手机拍照课")
     url = f"/words/activity.{first.id}/hide"
-    review = forms.sign_in("moderator").submit(url, ground="advertising", reason="是广告。")
+    review = forms.sign_in("officer").submit(url, ground="advertising", reason="是广告。")
     titles = [event["SUMMARY"] for event in read_calendar(forms)]
     assert sorted(titles) == ["手机拍照课", HIDDEN, HIDDEN, HIDDEN]
     assert "保健品" not in forms.open("", "/activities/3").text
-    forms.sign_in("affairs").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
+    forms.sign_in("moderator").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
     assert "保健品" in forms.open("", "/activities/3").text
