@@ -70,7 +70,7 @@ def compute_shown(entries: Mapping[EntryKey, EntryTexts], sources: Sources) -> d
     """Return the parts of these entries that are not rendered as they were signed."""
     quoted = load_quotations(entries, sources)
     readable: dict[EntryKey | None, dict[str, str]] = {None: {}}
-    shown = {}
+    shown: dict[PartKey, bytes] = {}
     for key, texts in reversed(list(entries.items())):  # a replacement before what it replaces
         changed = texts.mask(
             {name: found for name, found in quoted[key].items() if name not in texts.redacted}

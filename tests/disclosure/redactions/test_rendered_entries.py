@@ -18,6 +18,7 @@ from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import integrity
 from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.activities.models import Activity
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -92,7 +93,9 @@ def confirm(cause):
     return request
 
 
-def verify_year(folder):
+def verify_year(app, folder):
+    db.session.rollback()
+    sign_due(app)
     db.session.rollback()
     (folder / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2025")))
     report = verify(str(folder / "bundle.zip"), to=io.StringIO())
@@ -100,7 +103,7 @@ def verify_year(folder):
     return report
 
 
-def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(read, tmp_path):
+def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(inside, read, tmp_path):
     ramp, other, alarm = map(read_title, (RAMP, OTHER, ALARM))
     vote = db.session.scalar(
         select(Round).join(RoundProject, RoundProject.round_id == Round.id).filter_by(proposal_id=RAMP)
@@ -127,14 +130,14 @@ def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(read
     assert ramp in read("/open-data/FT-LH/2025/proposals.csv")  # now cached
     first = hide(RAMP)
     assert_shown_without(ramp)
-    before = verify_year(tmp_path)
+    before = verify_year(inside, tmp_path)
     request = confirm(first)
     second = hide(ALARM)
     confirm(second)
     assert_shown_without(ramp, alarm)
     # Stored sheets are not served, and are erased with the sealed parts.
     assert find_stored(f"{ramp}|{alarm}") == {"notice_sheet.pdf"}
-    after = verify_year(tmp_path)
+    after = verify_year(inside, tmp_path)
     for check in ("council", "tally"):
         assert after.checked[check] == before.checked[check] > 0
 
