@@ -35,6 +35,7 @@ ACTS = {
     "session.close": role("moderator"),
     "session.adjourn": role("moderator"),
     "session.adjourn_forgotten": THE_CLOCK,
+    "session.check_box": role("moderator"),
     "session.enter_record": role("moderator"),
     "session.review_record": role("council_member"),
     "session.read_record": role("moderator", "council_member", "worker", "officer", "district", "auditor"),

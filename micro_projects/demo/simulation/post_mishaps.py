@@ -128,6 +128,8 @@ def minute_speeches(world: World, player: Player, task: Task) -> str | None:
     page = player.open(task.url)
     if not world.posts or not page.find_form("/begin"):
         return None
+    if player.open(f"/sessions/{task.code}").find_form("/empty-box"):  # that meeting votes on paper
+        return None
     for pattern in ("/begin", "/attendance", f"{task.code}/open", r"/items/\d+/open"):
         page = _take_chair_step(player, page, pattern)
     posts = []

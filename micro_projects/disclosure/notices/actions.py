@@ -201,6 +201,11 @@ def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     Raises `Refused` if the period is still running or due an extension, or the box was already checked.
     """
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
+    record_box_check(by, notice, now)
+
+
+def record_box_check(by: Actor, notice: Notice, now: datetime) -> None:
+    """Record and publish a check of the letter box. The caller must check the permission."""
     ends = require_found(notice.ends_at, NO_PERIOD)
     require(notice.has_box, rules.NO_BOX)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)

@@ -19,6 +19,7 @@ from micro_projects.deliberation.council.motions.officer_conflicts import barred
 from micro_projects.deliberation.council.next_steps import list_session_steps
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
+from micro_projects.deliberation.council.paper_records.timing_queries import list_unchecked_notices
 from micro_projects.deliberation.council.petitions.models import Petition
 from micro_projects.deliberation.council.petitions.rules import MEMBERS, RESIDENTS
 from micro_projects.deliberation.council.sessions import (
@@ -186,6 +187,10 @@ def session_page(code: str, **forms: Any) -> str:
         step_lines=describe_steps(steps, actor, at),
         obstacles=find_item_obstacles(session, session_state.items, at),
         delays=DELAYS,
+        may_check_box=session.state in queries.LIVE
+        and at >= session.starts_at
+        and may(actor, "session.check_box", place.id, place.path)
+        and bool(list_unchecked_notices(session_state.items, session.starts_at)),
         departures=list_departures(session.ref) if session.state in ("stood", "adjourned") else (),
         count=session_state.count(),
         office_forms=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),

@@ -6,6 +6,7 @@ They can be put on an agenda but not opened: `papers_fresh` accepts only motions
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from sqlalchemy import case, select
@@ -29,6 +30,11 @@ NOT_READY = Refusal(
     "item_not_ready",
     N_("这件提案还不能表决：公示还没有生效，或者表决条件还没有齐。"),
     N_("请查看提案页的下一步；办不完的，请把这一项留待下次会议。"),
+)
+BOX_UNCHECKED = replace(
+    NOT_READY,
+    why=N_("意见箱尚未核对，公示还没有生效。"),
+    next=N_("请开箱查看；没有异议的，在会议页面确认，稍后即可表决。"),
 )
 _PURPOSES = {"screened_in": "proposal.advance", "advanced": "proposal.resolve"}
 

@@ -17,9 +17,16 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
-from micro_projects.deliberation.council.convening import actions, agenda_additions, obstacles, rules
+from micro_projects.deliberation.council.convening import (
+    actions,
+    agenda_additions,
+    box_actions,
+    obstacles,
+    rules,
+)
 from micro_projects.deliberation.council.convening import queries as convening_queries
 from micro_projects.deliberation.council.convening.actions import DueMotion
+from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.sessions import petition_queries, queries, stored_messages
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
 from micro_projects.deliberation.council.sessions.rules import FREE
@@ -229,6 +236,20 @@ def supplement_post(code: str) -> ResponseReturnValue:
             get_actor(), queries.session(code), request.form.getlist("item"), form.topic_lines(), at
         ),
         lambda refused: _render_supplement_page(code, form, format_refusal_lines(refused)),
+        url_for("council.session", code=code),
+        within=publish,
+    )
+
+
+@bp.post("/sessions/<code>/empty-box")
+@allow("session.check_box")
+def confirm_empty_boxes(code: str) -> ResponseReturnValue:
+    """Record the chair's look in the objection box."""
+    session = queries.session(code)
+    return handle_form(
+        None,
+        lambda at: box_actions.confirm_empty_boxes(get_actor(), session, at),
+        lambda refused: session_page(code, extra=format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )

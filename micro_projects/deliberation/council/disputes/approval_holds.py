@@ -14,7 +14,7 @@ from micro_projects.proposals.proposal.models import Proposal
 def select_hold_ends() -> Select[datetime | None]:
     """Select when each dispute stopped holding a `Proposal`; NULL until it is decided and a void vote repeated."""
     awaits_repeat = (
-        exists().where(Motion.item_id == AgendaItem.id, Motion.awaits_repeat).correlate(AgendaItem)
+        exists().where(Motion.item_id == AgendaItem.id, Motion.awaits_repeat.is_(True)).correlate(AgendaItem)
     )
     return (
         select(case((~awaits_repeat, RecordDispute.decided_at), else_=null()))

@@ -61,7 +61,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         extra=extra,
         ready=rules.may_check_in(now(), session.starts_at),
         past=now().astimezone(ZONE).date() > queries.day_of(session),
-        may_depart=session.opened_at is None and queries.is_streamlined(session),
+        may_depart=now() < session.starts_at and queries.is_streamlined(session),
         started=now() >= session.starts_at,
         expected=apology_queries.expected(session_state),
         rules=rules,

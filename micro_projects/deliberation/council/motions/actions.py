@@ -14,6 +14,7 @@ from micro_projects.deliberation.council.convening import upcoming_motions
 from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
 from micro_projects.deliberation.council.motions.vote_removal import lapse
+from micro_projects.deliberation.council.paper_records.timing_queries import list_unchecked_notices
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
@@ -56,6 +57,7 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     session_state = state.load_session_state(session)
     require(session_state.current is None, refusals.OTHER_ITEM_OPEN)
     if not papers_fresh(item, session.place_id, now):
+        require(not list_unchecked_notices([item], session.starts_at), upcoming_motions.BOX_UNCHECKED)
         early = (item.purpose, item.subject_id) in upcoming_motions.find_earliest_times(session.place_id)
         raise Refused(upcoming_motions.NOT_READY if early else refusals.NOT_DUE_ANY_MORE)
     item.taken_with = None  # it may have dropped out of a joint vote

@@ -91,3 +91,16 @@ def find_recordable_time(starts_at: datetime, agenda: Iterable[Readiness]) -> da
         if readiness.streamlined and readiness.ends_at <= starts_at and not readiness.objected_until
     ]
     return max([starts_at, *effective_times])
+
+
+def list_unchecked_notices(items: Iterable[AgendaItem], starts_at: datetime) -> list[str]:
+    """Return the codes of the notices that ended before a meeting and whose box its chair may check."""
+    codes = {
+        readiness.notice
+        for readiness in load_readiness(items).values()
+        if readiness.streamlined
+        and readiness.ends_at <= starts_at
+        and readiness.is_box_unchecked
+        and not readiness.is_released
+    }
+    return sorted(codes)

@@ -23,7 +23,7 @@ NOT_IN_EFFECT = Refusal(
 AWAITS_BOX = Refusal(
     "paper_awaits_box",
     N_("意见箱尚未核对。可以照常在纸面上表决；没有异议的，核对后补录即可。"),
-    N_("请社区工作者在公示%(notice)s的页面登记核对意见箱，或者等到%(effective)s，再提交本记录。"),
+    N_("请在会议页面为公示%(notice)s登记核对意见箱，或者等到%(effective)s，再提交本记录。"),
 )
 AWAITS_EFFECT = Refusal(
     "paper_awaits_effect",

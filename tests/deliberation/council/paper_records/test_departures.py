@@ -194,3 +194,19 @@ def test_objection_found_in_the_box_after_the_meeting_cancels_its_vote(batch):
     batch.go_to(meeting.announced + 2 * HOUR)
     Objecting(batch).letter(meeting.notice, meeting.proposal.code)
     assert "开会时尚未办结" in meeting.enter(meeting.announced, 409, **{"item-1-motion": "main"})
+
+
+def test_chair_checks_the_forgotten_box_during_a_meeting_on_screen(batch):
+    meeting = Meeting(batch)
+    meeting.send("moderator", "/empty-box", 409)
+    council = batch.council
+    council.code = meeting.session.code
+    council.open()
+    with pytest.raises(Refused) as refused:
+        council.open_item()
+    assert "意见箱尚未核对" in refused.value.refusal.why
+    meeting.send("council02", "/empty-box", 403)
+    Person(batch.app, "moderator").press(meeting.url, "确认箱内没有异议（先预览）")
+    council.tick()
+    council.open_item()
+    assert council.item(1).state == "open"
