@@ -191,7 +191,7 @@ def session_page(code: str, **forms: Any) -> str:
         and at >= session.starts_at
         and may(actor, "session.check_box", place.id, place.path)
         and bool(list_unchecked_notices(session_state.items, session.starts_at)),
-        departures=list_departures(session.ref) if session.state in ("stood", "adjourned") else (),
+        departures=list_departures(session.ref) if session.has_departures else (),
         count=session_state.count(),
         office_forms=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),
         format_message=stored_messages.format_stored_message,

@@ -172,7 +172,7 @@ def _build_minutes(code: str) -> Document:
             documents.table(_("签署"), columns, rows),
             documents.signatures([f"{_format_signer_role(line, minutes)} {line.name}" for line in signers]),
         ]
-    for departure in list_departures(session.ref) if minutes.on_paper else ():
+    for departure in list_departures(session.ref) if session.has_departures else ():
         reason = _("原因：%(reason)s", reason=departure.reason) if departure.reason else ""
         pieces.append(documents.prose(f"{_('与计划不符事项')}{_('：')}{departure.summary} {reason}"))
     dated = minutes.stood_at or minutes.drafted_at

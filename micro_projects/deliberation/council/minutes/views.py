@@ -113,7 +113,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         moderates=may(actor, "minutes.name_lot", place.id, place.path),
         may_enter_number=may(actor, "minutes.enter_number", place.id, place.path),
         disputes=list_disputes(session.id) if minutes_row.on_paper else (),
-        departures=list_departures(session.ref) if minutes_row.on_paper else (),
+        departures=list_departures(session.ref) if session.has_departures else (),
         reads_record=may(actor, "session.read_record", place.id, place.path),
         may_suggest=bool(actor and drafted and actions.may_suggest(actor, session)),
         number_ready=bool(draw and draw.number_due_at <= now()),

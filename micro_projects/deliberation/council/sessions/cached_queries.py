@@ -48,7 +48,11 @@ def session_and_place(code: str) -> Select[CouncilSession, Place]:
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(SubjectRow.kind == "session", SubjectRow.code == code)
-        .options(undefer(CouncilSession.cancelled_reason_told))
+        .options(
+            undefer(CouncilSession.cancelled_reason_told),
+            undefer(CouncilSession.ruleset_json),
+            undefer(CouncilSession.has_departures),
+        )
     )
 
 

@@ -3,10 +3,11 @@
 from datetime import datetime
 from fractions import Fraction
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, exists, false, select, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
-from micro_projects.community.audit_trail.models import HasState, IsSubject
+from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
+from micro_projects.cycles.models import Cycle
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.apologies import models as apology_models
 from micro_projects.deliberation.council.committee import models as committee_models
@@ -27,6 +28,8 @@ from micro_projects.deliberation.council.secret_votes.models import (
 )
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.speeches import models as speech_models
+from micro_projects.disclosure.departures.rules import ENTRY_KIND
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -117,6 +120,20 @@ class CouncilSession(IsSubject, HasState, Base):
             cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said"
         )
         return column_property(reason, deferred=True)
+
+    @declared_attr
+    def ruleset_json(cls) -> Mapped[str | None]:
+        """The rules of the session's batch, if it has one."""
+        query = select(Cycle.pack_json).where(Cycle.id == SubjectRow.cycle_id, SubjectRow.id == cls.id)
+        return column_property(query.correlate_except(Cycle, SubjectRow).scalar_subquery(), deferred=True)
+
+    @declared_attr
+    def has_departures(cls) -> Mapped[bool]:
+        """Whether a departure from the plan was disclosed. It saves most pages a query."""
+        disclosed = exists().where(
+            LogEntry.subject_kind == cls.KIND, LogEntry.subject_id == cls.id, LogEntry.kind == ENTRY_KIND
+        )
+        return column_property(disclosed.correlate_except(LogEntry), deferred=True)
 
 
 class AgendaItem(HasState, Base):

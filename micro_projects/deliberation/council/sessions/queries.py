@@ -13,7 +13,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
 from micro_projects.deliberation.council.refusals import NO_ITEM, NO_SESSION
@@ -93,7 +93,7 @@ def day_of(session: CouncilSession) -> date:
 
 def is_streamlined(session: CouncilSession) -> bool:
     """Return whether the session's batch has the streamlined routine, even if this session is to open it."""
-    return session.cycle_id is not None and cycle_queries.by_id(session.cycle_id).pack.streamlined
+    return session.ruleset_json is not None and Ruleset.thawed(session.ruleset_json.encode()).streamlined
 
 
 def session(code: str) -> CouncilSession:
