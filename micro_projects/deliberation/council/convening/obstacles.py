@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 
 from sqlalchemy import exists, select
@@ -17,7 +17,12 @@ from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions.actions import is_among
 from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
-from micro_projects.deliberation.council.paper_records.timing_rules import WAITS, MeetingTimes, find_refusal
+from micro_projects.deliberation.council.paper_records.timing_rules import (
+    WAITS,
+    MeetingTimes,
+    Readiness,
+    find_refusal,
+)
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.sessions.queries import LIVE, on_live_agendas
 from micro_projects.extensions import db
@@ -43,9 +48,16 @@ USUAL_LENGTH = timedelta(hours=3)
 
 
 def find_item_obstacles(
-    session: CouncilSession, items: Sequence[AgendaItem], now: datetime
+    session: CouncilSession,
+    items: Sequence[AgendaItem],
+    now: datetime,
+    *,
+    agenda: Mapping[AgendaItem, Readiness] | None = None,
 ) -> dict[int, str]:
-    """Return, by item number, why an item cannot be voted on or will not return, as message ids."""
+    """Return, by item number, why an item cannot be voted on or will not return, as message ids.
+
+    `agenda` is the items' readiness, if it is already loaded.
+    """
     undecided = [item for item in items if item.subject_id and item.state in ("waiting", "put_off")]
     waiting = [item for item in undecided if item.state == "waiting" and session.state in LIVE]
     reasons = _explain_proposals([item.subject_id for item in undecided if item.subject_kind == "proposal"])
@@ -72,17 +84,22 @@ def find_item_obstacles(
             obstacles[item.number] = reason
     if session.opened_at is None and now >= session.starts_at:
         unexplained = [item for item in waiting if obstacles.get(item.number) in (None, NOT_LISTED)]
-        obstacles |= _explain_timing(session, unexplained, now)
+        agenda = load_readiness(unexplained) if agenda is None else agenda
+        obstacles |= _explain_timing(
+            session, {item: agenda[item] for item in unexplained if item in agenda}, now
+        )
     return obstacles
 
 
-def _explain_timing(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> dict[int, str]:
+def _explain_timing(
+    session: CouncilSession, agenda: Mapping[AgendaItem, Readiness], now: datetime
+) -> dict[int, str]:
     """Return, by item number, what a paper record of the meeting as announced would be told."""
     starts_at = session.starts_at
     times = MeetingTimes(announced_at=starts_at, started_at=starts_at, ended_at=starts_at + USUAL_LENGTH)
     return {
         item.number: refusal.why
-        for item, readiness in load_readiness(items).items()
+        for item, readiness in agenda.items()
         if (refusal := find_refusal(readiness, times, now)) and (refusal in WAITS or now > times.ended_at)
     }
 

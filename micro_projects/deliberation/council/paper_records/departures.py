@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable
 from datetime import datetime
 
 from micro_projects.community.inbox.actions import send_notification
@@ -95,12 +95,12 @@ def _require_due(item: AgendaItem, readiness: Readiness | None, times: MeetingTi
         raise Refused(refusal, notice=readiness.notice, ends=readiness.ends_at, effective=effective_at)
 
 
-def needs_box_statement(items: Sequence[AgendaItem], started_at: datetime) -> bool:
+def needs_box_statement(agenda: Iterable[Readiness], started_at: datetime) -> bool:
     """Return whether a notice took effect after the meeting began, without anybody recording a look in the box."""
     return any(
         readiness.streamlined
         and readiness.is_released
         and readiness.is_box_unchecked
         and readiness.effective_at > started_at
-        for readiness in load_readiness(items).values()
+        for readiness in agenda
     )

@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.convening.upcoming_motions import NOT_R
 from micro_projects.deliberation.council.paper_records import actions, queries, rules
 from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
+from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
 from micro_projects.deliberation.council.recusals.queries import challenges_in
 from micro_projects.deliberation.council.refusals import NOT_DUE_ANY_MORE
 from micro_projects.deliberation.council.sessions import queries as session_queries
@@ -50,7 +51,8 @@ def enter_record(code: str) -> ResponseReturnValue:
     session, place = session_queries.session_and_place(code)
     permit(get_actor(), "session.enter_record", place.id, place.path)
     session_state = load_session_state(session)
-    obstacles = find_item_obstacles(session, session_state.items, context.now())
+    agenda = load_readiness(session_state.items)
+    obstacles = find_item_obstacles(session, session_state.items, context.now(), agenda=agenda)
     blocked = [number for number, reason in obstacles.items() if reason not in DELAYS]
     form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id), blocked)
 
@@ -81,7 +83,7 @@ def enter_record(code: str) -> ResponseReturnValue:
             delays=DELAYS,
             may_depart=session_queries.is_streamlined(session),
             is_moved=not rules.is_as_announced(session.starts_at, started_at, ZONE),
-            asks_about_box=needs_box_statement(session_state.items, started_at),
+            asks_about_box=needs_box_statement(agenda.values(), started_at),
             recordable=session.state in rules.RECORDABLE,
             format_message=stored_messages.format_stored_message,
         )
