@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 
 from flask import redirect, render_template, url_for
@@ -212,6 +213,7 @@ def name_stand_in(code: str) -> ResponseReturnValue:
     form = forms.NameStandIn()
     by = get_actor()
     permit(by, "supervision.name_stand_in", project.place_id, project.path)
+    for_batch = get_ruleset(project).streamlined
 
     def render_form(refused: Refused | None) -> str:
         candidates: set[int] = set()
@@ -223,7 +225,7 @@ def name_stand_in(code: str) -> ResponseReturnValue:
         ]
         if len(candidates) == 1 and not form.is_submitted():
             [form.person.data] = candidates
-        if for_batch := get_ruleset(project).streamlined:
+        if for_batch:
             form.agreed.label.text = _("本人已经同意，并承诺回避与自己有利害关系的项目。")
         return render_template(
             "supervision/oversight/panel/stand_in.html",
@@ -239,7 +241,7 @@ def name_stand_in(code: str) -> ResponseReturnValue:
         lambda at: naming_actions.name_stand_in(by, project, form.person.data, at),
         render_form,
         url_for("oversight.project", code=code),
-        within=publish,
+        within=partial(publish, optional=for_batch),
     )
 
 
