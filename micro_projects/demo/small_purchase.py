@@ -44,7 +44,7 @@ def _accept_and_reimburse(stage: Stage, code: str, impression: str, **handover: 
     supervisor.send(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
     stage.by("resident12").submit(f"{path}/acceptance", "/impressions", text=impression)
     page = stage.by("officer").submit(f"{path}/acceptance/accept", "/accept", None, **handover)
-    stage.step("X8", "监督员会签，街道核对票据并验收", page)
+    stage.step("X8", "监督员签署验收单，街道核对票据并验收", page)
     proposing.see_through(stage, f"{code}-E3")
     page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
     stage.step("X9", "财务报销并决算，结余退回", page)

@@ -1,6 +1,6 @@
 """Whatever a step offers to claim, verify or release succeeds, and whatever no step offers is refused."""
 
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 
 import pytest
 
@@ -104,3 +104,12 @@ def test_returning_the_unearned_advance_lets_the_termination_finish(works):
     db.session.rollback()
     with begin_write() as now:
         assert terminate(works.as_("officer"), works.project, now).reclaim == ZERO
+
+
+@pytest.mark.parametrize(("days", "is_due"), [(0, False), (370, True)])
+def test_retention_is_claimed_only_once_that_is_offered(works, days, is_due):
+    works.born().registered().to_the_end().pass_days(days)
+    step = find_step(works, "payment.request_retention")
+    assert (step and step.facts["amount"]) == (Money.yuan(300) if is_due else None)
+    with nullcontext() if is_due else pytest.raises(Refused, match="not_payable"):
+        works.requested("retention", 300)

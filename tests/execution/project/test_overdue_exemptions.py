@@ -170,7 +170,7 @@ def test_termination_deadline_starts_after_claim_period(works: Works) -> None:
 
 
 def test_termination_deadline_pauses_while_payment_is_pending(works: Works) -> None:
-    works.to_execution().terminating().requested("advance", 4_000)
+    works.to_execution().verified(1).terminating().requested("milestone", 3_000, 1)
     verify_payment(works)
     works.pass_days(25)
     assert get_pending_step(works, "terminate_officer").due_at is None

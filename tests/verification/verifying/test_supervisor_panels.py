@@ -1,7 +1,7 @@
 """The verifier repeats a panel's draw and rotation, and the evaluation rule for small rolls."""
 
 import pytest
-from verification.verifying.story import CYCLE, SUBJECT, build_sample_log
+from verification.verifying.story import CYCLE, PROJECT, SUBJECT, build_sample_log
 from verification.verifying.test_procedure_violations import evaluation_findings
 from verification.verifying.test_redacted_facts import facts_of, faults
 from verification.verifying.test_successor_logs import AT
@@ -52,3 +52,30 @@ def test_evaluation_that_ignores_the_rule_for_small_rolls_fails(ask):
     assert evaluation_findings(ask, CYCLE, {"evaluation_by_roll": True, "evaluation_asked": 60}) == [
         "other_rule"
     ]
+
+
+@pytest.mark.parametrize(
+    ("streamlined", "asked", "eligible", "everybody", "expected"),
+    [
+        (True, 9, 9, True, []),
+        (True, 60, 90, False, []),
+        (True, 5, 9, False, ["other_rule"]),
+        (True, 60, 90, True, ["other_rule"]),
+        (False, 9, 9, True, ["not_the_first"]),
+    ],
+)
+def test_evaluation_without_a_draw_must_follow_the_rules(
+    ask, streamlined, asked, eligible, everybody, expected
+):
+    log = build_sample_log()
+    rules = {"streamlined": streamlined, "evaluation_asked": 60}
+    notice = {
+        "cycle": CYCLE,
+        "notice": f"{CYCLE}-C1",
+        "pack": rules,
+        "period": facts_of(log, "notice.E5")["period"],
+    }
+    log.add("notice.C1", notice, f"cycle:{CYCLE}-C1", AT)
+    facts = {"asked": asked, "eligible_residents": eligible, "everybody_asked": everybody, "number": 2}
+    log.add("evaluation.invited", facts, f"project:{PROJECT}", AT)
+    assert faults(ask, log) == expected

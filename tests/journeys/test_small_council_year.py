@@ -1,0 +1,289 @@
+"""A six-person council's first year, through the pages, within a budget of submissions and typed fields.
+
+There are no volunteers and no objection box. A submission is any POST by the six after set-up, confirmations included.
+A typed field is any text, number, date or time that they enter; ticks, choices, uploads and prefilled values are not.
+All receipts are on paper, so none fills in its own fields.
+"""
+
+import io
+import re
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import select
+
+from builders.purchases import make_uploads
+from builders.sole_community import HOLDERS, PLACE, activate, issue_codes, join, run_wizard
+from micro_projects.cycles.models import Phase
+from micro_projects.demo.invoices import draw_receipt
+from micro_projects.demo.pictures import illustrate
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.models import PostingReport
+from micro_projects.disclosure.printouts.pdf_generation import make_due
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.ops.doctor import examine
+from micro_projects.server.scheduler import tick
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import verify
+from micro_projects.web.formatting import ZONE
+from support.ballot import stamp_newest_migration
+
+pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
+BATCH = f"{PLACE}-2026"
+TEA, STEPS, BENCHES = (f"{BATCH}-00{number}" for number in range(1, 4))
+STAGES = {TEA: "tea party", STEPS: "step repair", BENCHES: "benches"}
+# Submissions and typed fields, as in docs/procedure/simplified.md.
+EFFORT = {
+    "open the year": (8, 4),
+    "batch to approval": (14, 9),
+    "shared by the projects": (2, 0),
+    "tea party": (9, 16),
+    "step repair": (7, 6),
+    "benches": (7, 9),
+    "evaluation": (0, 0),
+}
+IDEAS = (
+    ("邻里茶话会", "service", "3000"),
+    ("修补东门台阶", "works", "3400"),
+    ("添置四张长椅", "goods", "8000"),
+    ("购买广场音响", "goods", "2000"),
+)
+
+
+class Year:
+    def __init__(self, app, clock):
+        self.app = app
+        self.clock = clock
+        names = list(dict.fromkeys(HOLDERS.values()))
+        browsers = {names[0]: run_wizard(app, members="\n".join(names), budget="8万")}
+        browsers |= {name: activate(app, name) for name in names[1:]}
+        self.staff = {role: browsers[name] for role, name in HOLDERS.items()}
+        codes = issue_codes(self.staff["worker"], 6)
+        self.residents = [join(app, code, "郑居民", f"5栋{n}01") for n, code in enumerate(codes, 1)]
+        self.stage = ""
+        self.submissions = Counter()
+        self.typed = Counter()
+        for browser in browsers.values():
+            browser.client.event_hooks["request"].append(self._count_request)
+
+    def _count_request(self, request):
+        self.submissions[self.stage] += request.method == "POST"
+
+    def submit(self, role, path, end="", files=None, **fields):
+        page = self.staff[role].get(path)
+        result = self.staff[role].submit(page, end, files, **fields)
+        form = page.form(end, frozenset(fields))
+        self.typed[self.stage] += sum(
+            name not in form.choices and form.values.get(name) != [value] for name, value in fields.items()
+        )
+        return result
+
+    @property
+    def today(self):
+        return self.clock.at.astimezone(ZONE).date()
+
+    def wait(self, **period):
+        self.clock.forward(timedelta(**period))
+        tick(self.app)
+        sign_due(self.app)
+        if "days" in period:
+            for browser in (*self.staff.values(), *self.residents):
+                browser.get("/account")  # keeps the session alive
+
+    def post(self, notice, **fields):
+        """Record a notice as posted, and return when it takes effect."""
+        self.wait(minutes=5)
+        make_due(self.app)
+        self.submit("worker", f"/notices/{notice}/report", **fields)
+        with self.app.app_context():
+            return log_queries.notice(notice).gate_confirmed_at
+
+    def wait_until(self, moment):
+        self.wait(days=(moment - self.clock.at) / timedelta(days=1), minutes=1)
+
+    def meet(self, day, rejected=None):
+        """Call a meeting for the evening, hold it on paper, and enter and confirm its record."""
+        starts = day.astimezone(ZONE).replace(hour=19, minute=0)
+        session = self.submit(
+            "moderator", f"/c/{PLACE}/sessions/new", starts_at=f"{starts:%FT%R}", venue="活动室"
+        ).path
+        self.wait_until(starts - timedelta(hours=1))
+        self.wait(minutes=55)
+        self.wait(hours=2)
+        members = self.staff["moderator"].get(f"{session}/paper").form("/paper").choices["present"]
+        fields = {"present": members, "ended_at": f"{self.today}T20:10"}
+        if rejected:
+            fields[f"item-{rejected}-no"] = members
+        self.submit("moderator", f"{session}/paper", "/paper", make_uploads("scan"), **fields)
+        self.submit("affairs", f"{session}/paper/review", "/paper/confirm")
+        self.wait(minutes=5)
+
+    def open(self):
+        self.stage = "open the year"
+        self.meet(self.clock.at + timedelta(days=7))
+        self.submit("officer", f"/c/{PLACE}/2026/open")
+        self.wait_until(self.post(f"{BATCH}-C1", board="东门公告栏"))
+
+    def propose(self):
+        for number, (title, kind, estimate) in enumerate(IDEAS, 1):
+            text = {
+                "title": title,
+                "problem": "老人不方便。",
+                "wish": f"{title}。",
+                "location": f"{number}栋楼前",
+            }
+            self.residents[number - 1].submit(
+                f"/c/{PLACE}/2026/proposals/new", kind=kind, estimate=estimate, send="1", **text
+            )
+            for neighbour in self.residents[-2:]:
+                neighbour.submit(f"/proposals/{BATCH}-00{number}", "/second")
+        with self.app.app_context():
+            cut_off = db.session.scalars(select(Phase.ends_at).filter_by(name="proposing")).one()
+        self.wait_until(cut_off + timedelta(hours=9))
+
+    def decide(self):
+        self.stage = "batch to approval"
+        fields = {
+            "risk-none_else": "y",
+            f"{TEA}-hazard": "none",
+            f"{STEPS}-consent": "signed",
+            f"{BENCHES}-consent": "signed",
+            f"{STEPS}-maintainer": "signed",
+            f"{STEPS}-yearly_cost": "100",
+            "maintainer-starts_on": str(self.today),
+        }
+        signature = {
+            "party": "manager",
+            "who": "柳荫物业",
+            "signed_by": "周经理",
+            "signed_on": str(self.today),
+        }
+        fields |= {
+            f"{kind}-{name}": value for kind in ("consent", "maintainer") for name, value in signature.items()
+        }
+        documents = make_uploads("consent-document", "maintainer-document")
+        self.submit("officer", f"/bulk/{BATCH}/screening", "/screening", documents, **fields)
+        self.wait_until(self.post(f"{BATCH}-D1"))
+        self.submit("moderator", f"/c/{PLACE}/2026/summary", "/summary")
+        self.meet(self.post(f"{BATCH}-D2"), rejected=4)
+        self.wait_until(self.post(f"{BATCH}-D3"))
+        self.submit("officer", f"/bulk/{BATCH}/approval")
+        self.wait(minutes=1)
+
+    def claim(self, code, photos, receipts, **fields):
+        files = {
+            name: (
+                "photo.jpg",
+                illustrate(IDEAS[int(code[-1]) - 1][0], "before" if name == "before" else "after"),
+            )
+            for name in photos
+        }
+        for row, receipt in enumerate(receipts):
+            files[f"receipts-{row}-scan"] = ("receipt.jpg", draw_receipt(f"{code}/{row}"))
+            values = zip(("seller", "title", "amount", "issued_on"), (*receipt, str(self.today)), strict=True)
+            fields |= {f"receipts-{row}-{name}": value for name, value in values}
+        self.submit(
+            "worker",
+            f"/projects/{code}/purchase",
+            "/purchase",
+            files,
+            text="已经办完。",
+            declared="y",
+            **fields,
+        )
+
+    def accept(self, code, **handover):
+        path = f"/projects/{code}/acceptance"
+        items = self.staff["district"].get(f"{path}/cosign").form("/cosign").choices
+        self.submit("district", f"{path}/cosign", "/cosign", **dict.fromkeys(items, "passed"))
+        rejection = self.staff["officer"].get(f"{path}/reject").text
+        assert (
+            ("须附照片" in rejection)
+            == ("选填" not in rejection.partition('for="photo"')[2][:50])
+            == (code != TEA)
+        )
+        self.submit("officer", f"{path}/accept", "/accept", **handover)
+
+    def deliver(self):
+        self.stage = "shared by the projects"
+        assert "指定成员代任" in self.staff["moderator"].get("/desk").text
+        self.submit("moderator", f"/projects/{TEA}/supervise/stand-in", agreed="y")
+
+        self.stage = STAGES[TEA]
+        plan = {
+            "day": str(self.today + timedelta(days=5)),
+            "starts": "09:00",
+            "ends": "11:00",
+            "contact": "王工",
+        }
+        self.submit("worker", f"/projects/{TEA}/activities/new", **plan)
+        self.wait(days=6)
+        receipts = [("街坊茶点铺", "茶点", "2110"), ("青禾文具店", "桌布", "800")]
+        self.claim(TEA, ["photo1"], receipts, asked="30", satisfied="29", **{"lines-0-quantity": "42"})
+        self.accept(TEA)
+
+        self.stage = STAGES[STEPS]
+        self.claim(STEPS, ["before", "after"], [("何师傅", "人工和水泥", "3400")])
+        self.accept(STEPS, signed_by="周经理")
+
+        self.stage = STAGES[BENCHES]
+        line = {"lines-0-delivered_on": str(self.today), "lines-0-quantity": "4"}
+        self.claim(BENCHES, ["photo1"], [("青禾家具店", "长椅", "7800")], **line)
+        self.accept(BENCHES, maintainer="柳荫物业", signed_by="周经理")
+
+        self.stage = "shared by the projects"
+        self.wait_until(self.post(f"{TEA}-E3"))
+        for code, stage in STAGES.items():
+            self.stage = stage
+            self.submit("finance", f"/projects/{code}/purchase/settle", "/settle")
+
+    def evaluate(self):
+        self.stage = "evaluation"
+        self.wait(minutes=5)
+        make_due(self.app)
+        self.wait(days=14)
+        self.wait(days=14)
+        for code, residents in (
+            (TEA, self.residents[3:]),
+            (STEPS, self.residents),
+            (BENCHES, self.residents),
+        ):
+            for resident in residents:
+                resident.submit(f"/projects/{code}/evaluate", solved="yes", satisfaction="5")
+        self.wait(days=16)
+
+
+def test_year_takes_at_most_48_submissions_and_48_typed_fields(app, clock, tmp_path):
+    year = Year(app, clock)
+    for play in (year.open, year.propose, year.decide, year.deliver, year.evaluate):
+        play()
+    counts = {stage: (count, year.typed[stage]) for stage, count in year.submissions.items()}
+    assert counts == EFFORT
+    assert year.submissions.total() <= 48
+    assert year.typed.total() <= 48
+
+    reader = year.residents[0]
+    for tail in ("", "/evaluation"):
+        text = reader.get(f"/projects/{TEA}{tail}").text
+        assert text.index("29人满意") < text.index("只有3人回答")
+    assert "邀请了全部" in reader.get(f"/projects/{STEPS}/evaluation").text
+    for tail in ("", "/acceptance", "/delivery", "/payments", "/payments/1", "/account", "/evaluation"):
+        content = reader.get(f"/projects/{TEA}{tail}").text.partition("<main")[2].partition("</main")[0]
+        assert re.findall(".{0,9}(?:承接单位|合同公开|请款|会签|节点|抽签).{0,9}", content) == [], tail
+
+    with app.app_context():
+        projects = [project_queries.project(code) for code in STAGES]
+        assert {project.state for project in projects} == {"closed"}
+        assert Money.sum(project_queries.settlement(project.id).paid for project in projects) == Money.yuan(
+            14_110
+        )
+        stamp_newest_migration(app.extensions["settings"].database_url)
+        assert examine(app) == []
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
+        boards = db.session.scalars(select(PostingReport.board)).all()
+    assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
+    assert boards == ["东门公告栏"] * 7
