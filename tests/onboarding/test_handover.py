@@ -147,6 +147,10 @@ def test_six_newcomers_take_over_in_six_submissions(council, app, clock, tmp_pat
 
 def test_nobody_reaches_two_money_accounts_or_confirms_out_of_turn(council, clock):
     council.record(NEW, **SUCCESSORS)
+    supervisor = council.people["affairs"]
+    scan = re.search(r'href="([^"]+)">查看选举记录', supervisor.get(PAGE).text)[1]
+    assert supervisor.client.get(scan).headers["Content-Type"] == "image/jpeg"
+    assert open_browser(council.app).client.get(scan).headers["Content-Type"] != "image/jpeg"
     for role in ("admin", "district"):
         assert council.post(role, f"{PAGE}/confirm", handover=1).status_code == 403
     clock.forward(timedelta(days=7))

@@ -13,6 +13,7 @@ from micro_projects.community.people.appointments import queries as appointment_
 from micro_projects.community.people.appointments.queries import PendingAppointment
 from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.rules import NEW_PASSWORD_WAIT, ROLES, THEIRS_AFTER
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
@@ -54,6 +55,7 @@ def _build_record(row: PendingAppointment) -> OpenRecord:
 def _build_confirmation(scope: Scope, row: PendingAppointment, unproven: Mapping[int, datetime]) -> NextStep:
     """Ask the staff who can confirm it, or else the members. A new password is waited out; probation is not."""
     colleagues = [scope.actors[key] for key in scope.find_people(CONFIRMERS, row.place.id)]
+    able: list[Actor] = []
     for at in sorted(
         {scope.now, *(until for until in unproven.values() if until <= scope.now + THEIRS_AFTER)}
     ):

@@ -7,7 +7,7 @@ from datetime import timedelta
 from functools import partial
 
 from micro_projects.demo.browsing import browser
-from micro_projects.demo.simulation.installation import NAMES, RESIDENTS
+from micro_projects.demo.simulation.installation import NAMES, NEWCOMER, RESIDENTS
 from micro_projects.demo.simulation.pages import read_text
 from micro_projects.demo.simulation.player import Player, Task
 from micro_projects.demo.simulation.world import Mishap, World
@@ -15,8 +15,6 @@ from micro_projects.demo.snapshot import PASSWORD
 
 _NEW_MEMBER = RESIDENTS[-3]
 """A resident who already has an account."""
-_NEWCOMER = "newcomer"
-_NEWCOMER_NAME = "欧阳接任"
 
 
 def reelect_council(world: World, player: Player, task: Task) -> str | None:
@@ -29,7 +27,7 @@ def reelect_council(world: World, player: Player, task: Task) -> str | None:
     admin = world.get_player(installation.admin)
     page = admin.follow(world.open_home(admin), "/council", "/handover/new")
     admin.submit(
-        page, answers={"members": "\n".join(NAMES[login] for login in members), role: _NEWCOMER_NAME}
+        page, answers={"members": "\n".join(NAMES[login] for login in members), role: NAMES[NEWCOMER]}
     )
     installation.public_names[_NEW_MEMBER] = NAMES[_NEW_MEMBER]
     world.delays[task.step, task.code] = world.now + timedelta(days=1)
@@ -43,11 +41,11 @@ def _hand_over(members: tuple[str, ...], role: str, world: World, player: Player
     """Give the newcomer their slip, which they use at once."""
     slips = player.open_result(player.submit(player.open(task.url), "/slips"))
     (code,) = map(read_text, slips.root.xpath("//main//strong[@class='code']"))
-    newcomer = Player(_NEWCOMER, browser(world.app), world.clock)
+    newcomer = Player(NEWCOMER, browser(world.app), world.clock)
     page = newcomer.open_result(newcomer.submit(newcomer.open("/activate"), answers={"code": code}))
-    newcomer.submit(page, answers={"login": _NEWCOMER, "password": PASSWORD})
-    world.players[_NEWCOMER] = newcomer
-    world.installation.public_names[_NEWCOMER] = _NEWCOMER_NAME
+    newcomer.submit(page, answers={"login": NEWCOMER, "password": PASSWORD})
+    world.players[NEWCOMER] = newcomer
+    world.installation.public_names[NEWCOMER] = NAMES[NEWCOMER]
     world.installation = replace(world.installation, members=members)
     world.resigned.add(role)
     return f"the council is re-elected with a new member and a new {role}"

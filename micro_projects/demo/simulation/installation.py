@@ -32,7 +32,9 @@ MEMBERS = tuple(f"member{number}" for number in range(1, 8))
 RESIDENTS = tuple(f"resident{number:02d}" for number in range(1, 15))
 SUCCESSOR, CANDIDATE = RESIDENTS[-2:]
 """Who fills a vacant office, and a vacant seat."""
-_LOGINS = (*OFFICE_HOLDERS, "admin", "affairs", *MEMBERS, *RESIDENTS, *FIRMS)
+NEWCOMER = "newcomer"
+"""Who has no account until a re-election gives them a duty."""
+_LOGINS = (*OFFICE_HOLDERS, "admin", "affairs", *MEMBERS, *RESIDENTS, *FIRMS, NEWCOMER)
 NAMES = dict(zip(_LOGINS, names(len(_LOGINS)), strict=True))
 HANDYMAN = ("何师傅", "0000-2000009")
 """The name and phone number of a contractor who has no account."""

@@ -105,7 +105,7 @@ def load_successors(handovers: Sequence[Handover]) -> dict[int, list[Successor]]
     people: dict[int, dict[int, Successor]] = {key: {} for key in ids}
     for row, token, slip in db.session.execute(query):
         successor = people[row.handover_id].setdefault(row.person_id, Successor(row, token))
-        if slip:
+        if slip is not None:
             successor.slips.append(slip)
     duties = select(HandoverDuty).where(HandoverDuty.handover_id.in_(ids)).order_by(HandoverDuty.role)
     for duty in db.session.scalars(duties):

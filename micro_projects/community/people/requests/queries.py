@@ -147,7 +147,9 @@ def find_requester(request: PersonRequest) -> int | None:
         return request.person_id
     if "national_id" in details:
         return queries.person_with("national_id", details["national_id"])
-    return find_person(request.place_id, details["name"], details["phone"], details["household"])
+    return find_person(
+        request.place_id, details.get("name", ""), details.get("phone", ""), details.get("household", "")
+    )
 
 
 class RequesterDetails(NamedTuple):
