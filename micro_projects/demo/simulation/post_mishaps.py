@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.demo.simulation.initiatives import NEIGHBOURS
 from micro_projects.demo.simulation.installation import SUCCESSOR
 from micro_projects.demo.simulation.marks import Fate, MarkedPost, add_post
@@ -38,7 +41,7 @@ def hide_post(post: MarkedPost, world: World) -> None:
         links = "//article[contains(., $mark)]//a[contains(@href, $kind)][contains(@href, '/hide')]/@href"
         for url in listing.root.xpath(links, mark=post.mark, kind=f"/{post.kind}.")[-1:]:
             if (page := player.open(url)).find_form():
-                result = player.submit(page, answers={"ground": "advertising"})
+                result = player.submit(page, answers={"ground": "advertising", "reason": "与社区事务无关。"})
                 post.review = player.open_result(result).path.rpartition("/")[2]
                 _plan_review(world, post)
                 return
@@ -126,7 +129,7 @@ def minute_speeches(world: World, player: Player, task: Task) -> str | None:
     ):
         return None
     page = player.open(task.url)
-    if not world.posts or not page.find_form("/begin"):
+    if not world.posts or not page.find_form("/begin") or not _is_agenda_ready(world, task.code):
         return None
     if player.open(f"/sessions/{task.code}").find_form("/empty-box"):  # that meeting votes on paper
         return None
@@ -148,6 +151,12 @@ def minute_speeches(world: World, player: Player, task: Task) -> str | None:
     for post in posts:
         _note_published(world, post, f"/sessions/{task.code}")
     return ""
+
+
+def _is_agenda_ready(world: World, code: str) -> bool:
+    with world.app.app_context():
+        session = session_queries.session(code)
+        return not find_item_obstacles(session, load_session_state(session).items, world.clock.now())
 
 
 def _take_chair_step(chair: Player, page: Page, pattern: str) -> Page:

@@ -113,7 +113,7 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
     clock.move_to(scenario.start)
     with app.app_context(), begin_write() as now:
         installation = set_up(scenario, hash_password(PASSWORD), now)
-    return World(app, clock, scenario, installation, rng, say, mishaps + choose_occasions(EVERY_YEAR, rng))
+    return World(app, clock, scenario, installation, rng, say, choose_occasions(EVERY_YEAR, rng) + mishaps)
 
 
 def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading | None = None) -> YearResult:
