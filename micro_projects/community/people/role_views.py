@@ -72,9 +72,15 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
         SelectChoice("", _("请选择")),
         *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
     ]
+    resettable_tokens = _find_resettable_tokens(place, terms)
+    out_of_reach = {term.token for term in terms} - resettable_tokens
     page_forms["giving"].person.choices = [
         SelectChoice("", _("请选择")),
-        *(SelectChoice(person.token, person.label) for person in directory.list_choices(place)),
+        *(
+            SelectChoice(person.token, person.label)
+            for person in directory.list_choices(place)
+            if person.token not in out_of_reach
+        ),
     ]
     if not place.needs_id_number:
         page_forms["giving"].login.label.text = _("不在列表里的：姓名或账号")
@@ -92,7 +98,7 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
         extra=forms.get("extra", {}),
         can_send=activation_queries.open_channels(),
         without_account=len(activation_queries.own_officials(get_actor(), place.path, now())),
-        resettable_tokens=_find_resettable_tokens(place, terms),
+        resettable_tokens=resettable_tokens,
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **page_forms,
     )
