@@ -33,6 +33,7 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
     client = application(f"sqlite:///{home / DATABASE}", home, at).test_client()
 
     def fetch(url: str) -> tuple[int, float]:
+        client.application.extensions.pop("compliance_reports", None)  # measure the first reader's wait
         start = time.process_time()
         with record_statements() as statements:
             assert client.get(url).status_code == 200, url
