@@ -205,7 +205,7 @@ def _list_meeting_sources() -> dict[str, PostSource]:
         ),
         "motion": replace(motion, decode=lambda facts: json.loads(facts)["text"]),
         "speech": _in_record(
-            "session", Speech.id, Speech.session_id, Speech.person_id, _redact(Speech.said), has_minutes
+            "session", Speech.id, Speech.session_id, Speech.person_id, [Speech.said], has_minutes
         ),
         "suggestion": _in_record(
             "session",
