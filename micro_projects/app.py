@@ -166,7 +166,7 @@ def _build_engine_options(url: str) -> dict[str, Any]:
             "pool_size": 6,  # one per thread; a new connection must first read the schema
             "pool_use_lifo": True,
             # the common pages alone use twice the 128 statements that SQLite keeps by default
-            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 1024},
+            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 512},
         }
     return {**common, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
 
