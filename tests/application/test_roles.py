@@ -75,7 +75,7 @@ MORE = {
     "funds.statement_pdf": 16,
     "funds.year_budget": 16,  # open items, and what keeps the year open
     "evidence.of_cycle": 24,
-    "front.own_data_file": 29,  # one statement for each table of personal data
+    "front.own_data_file": 30,  # one statement for each table of personal data
     "conduct.list_posts": 20,  # one statement for each kind of post
     "conduct.review": 20,  # looks for copies in the signed log
     "notices.show_signed_copies": 16,

@@ -113,12 +113,19 @@ def record_checkout(root: Path) -> Iterator[str]:
         yield " ".join([f"{name}:", *entries]) + "\n"
 
 
+def find_allocator(cls: type) -> Signature | None:
+    """Return the signature of the class's `__new__`, if that is written in Python."""
+    return inspect.signature(cls.__new__) if inspect.isfunction(cls.__new__) else None
+
+
 def find_signature_fault(function: Any, recorded: str) -> str | None:
     """Return why a call that fitted the recorded parameters no longer fits `function`, or None if all do."""
     signature = inspect.signature(function)
     current = format_signature(signature)
     if current == f"({recorded})":
         return None
+    if isinstance(function, type) and format_signature(find_allocator(function)) == f"(cls,{recorded})":
+        return None  # what the recording Python reported for WTForms fields; later ones report `__init__`
     renamed = getattr(function.__init__ if isinstance(function, type) else function, "renamed", {})
     words = recorded.split(",") if recorded else []
     unnamed = words[: words.index("/")] if "/" in words else [word for word in words[:1] if word == "self"]

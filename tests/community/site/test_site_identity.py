@@ -89,7 +89,7 @@ def test_signed_sentences_and_user_text_keep_their_wording(visits):
     def read_signed():
         for lang in ("zh", "en"):
             with visits.app.app_context(), visits.app.test_request_context(headers={"Accept-Language": lang}):
-                yield display.sentence(SimpleNamespace(sentence=CYCLE_ENDED, sentence_facts='{"year":2026}'))
+                yield display.sentence(SimpleNamespace(sentence=CYCLE_ENDED, shown_facts='{"year":2026}'))
                 yield format_stored_message(CYCLE_ENDED, '{"year":2026}')
                 yield written.chinese()
                 yield gettext("我家门口的民生微实事")
