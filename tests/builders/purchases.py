@@ -44,7 +44,7 @@ class ProjectForms:
         db.session.expire_all()
         return page
 
-    def record_purchase(self, login="worker1", scan=None, **changes):
+    def record_purchase(self, login="worker1", scan=None, more_files=None, **changes):
         today = self.works.today().isoformat()
         fields = {
             "text": "已经办完。",
@@ -60,7 +60,7 @@ class ProjectForms:
         if self.works.project.kind == "service":
             fields |= {"asked": "30", "satisfied": "28"}
         files = make_uploads("photo1") | {"receipts-0-scan": ("scan", scan or draw_receipt(self.works.code))}
-        return self.submit(login, "/purchase", files, **fields | changes)
+        return self.submit(login, "/purchase", files | (more_files or {}), **fields | changes)
 
     def cosign(self, **changes):
         items = self.open(SUPERVISOR, "/acceptance/cosign").form("/cosign").choices

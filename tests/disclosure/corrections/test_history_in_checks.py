@@ -22,6 +22,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
+from micro_projects.supervision.audits.flags.peers import queries as peer_queries
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected
 
@@ -241,3 +242,16 @@ def test_a_repairs_photo_is_previewed_and_two_people_replace_it_after_payment(wo
         assert (wrong.token in page, right.token in page) == (False, True)
     assert forms.open("", "/dossier.pdf").file.startswith(b"%PDF")
     forms.assert_sound(tmp_path, code)
+
+
+def test_peers_are_compared_with_the_earlier_total_of_several_receipts(works, forms):
+    code = works.born(Money.yuan(6_000), "service").code
+    second = {"seller": "白云超市", "title": "桌布", "amount": "150", "issued_on": str(works.today())}
+    typed = {f"receipts-1-{name}": value for name, value in second.items()}
+    forms.record_purchase(more_files=draw_uploads("receipts-1-scan"), **typed)
+    forms.correct("worker1", code, "receipt", {"amount": "100"})
+    forms.confirm("finance", code)
+    records = peer_queries.load_records()
+    ((_changed, earlier),) = records.earlier
+    totals = [(work.amount, work.provider.name) for work in (*records.works, *earlier.works)]
+    assert totals == [(250_00, "白云超市"), (5_950_00, "街坊茶点铺")]

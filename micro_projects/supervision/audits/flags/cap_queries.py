@@ -10,6 +10,7 @@ from sqlalchemy import Executable, and_, false, or_, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
@@ -46,10 +47,13 @@ def near_cap(
 ) -> list[NearCap]:
     """Return proposals estimated at 97–100% of their cap that have a similarly titled proposal in the same cycle."""
     caps = {(kind, cap) for ruleset in by_cycle.values() for kind, cap in ruleset.caps.items()}
-    query = _select_near_cap_pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
+    repriced = any("estimate" in row.values for row in history)
+    query = _select_near_cap_pairs(
+        paths, caps=tuple(sorted(caps)), whole=is_district(paths), repriced=repriced
+    )
     pairs = [(proposal, code, title, kind) for proposal, code, title, kind in db.session.execute(*query)]
     leads = {"near_cap": _find_near_cap(pairs, by_cycle, Rewind({}, frozenset()))}
-    for rewind in list_rewinds(history, "category", "title"):
+    for rewind in list_rewinds(history, "category", "price", "title"):
         earlier = _find_near_cap(pairs, by_cycle, rewind)
         # The corrected proposal may be the other one of a pair.
         keep_earlier_leads(leads, {"near_cap": earlier}, frozenset(row.code for row in earlier))
@@ -71,16 +75,17 @@ def _find_near_cap(
         ):
             continue
         cap = by_cycle[proposal.cycle_id].cap(kind)
-        if rules.near_cap(proposal.estimate, cap):
+        estimate = Money(rewind.read(proposal.code, "price").get("estimate", proposal.estimate.fen))
+        if rules.near_cap(estimate, cap):
             others = f"{flagged[proposal.code].others}、{code}" if proposal.code in flagged else code
             url = f"/proposals/{proposal.code}"
             flagged[proposal.code] = NearCap(
                 proposal.code,
                 proposal.title,
                 url,
-                proposal.estimate,
+                estimate,
                 cap,
-                rules.percent(proposal.estimate, cap),
+                rules.percent(estimate, cap),
                 others,
             )
     return list(flagged.values())
@@ -88,10 +93,11 @@ def _find_near_cap(
 
 @built_once
 def _select_near_cap_pairs(
-    below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool
+    below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool, repriced: bool
 ) -> Executable:
     """Build the red-flag query pairing each proposal estimated near a cost cap with the others of its
     cycle. Selects the proposal and the other's code, title and kind; `whole` means the entire district.
+    `repriced` adds the proposals whose price was corrected.
     """
     near = [
         and_(
@@ -100,6 +106,8 @@ def _select_near_cap_pairs(
         )
         for cap in sorted({cap for _kind, cap in caps})
     ]
+    if repriced:
+        near.append(Proposal.id.in_(select(Correction.record_id).where(Correction.kind == "price")))
     near_cap_ids = select(Proposal.id).where(
         or_(false(), *near)
     )  # filter first, or every pair in a cycle is read

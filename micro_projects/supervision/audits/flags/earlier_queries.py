@@ -3,26 +3,69 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from micro_projects.community.files.models import File
-from micro_projects.disclosure.corrections.history import list_earlier_versions
+from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
+from micro_projects.deliberation.discussion.opinions.price_rows import Item
+from micro_projects.disclosure.corrections.history import EarlierVersion, list_earlier_versions
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.execution.milestones.models import EvidenceFile
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_rules import Undone
 
 _FLAGGED_KINDS = ("category", "contract", "photos", "price", "quantities", "receipt", "title")
 
 
 def load_history() -> list[Undone]:
-    """Return the district's corrections of whatever a flag reads, newest first; one query."""
+    """Return the district's corrections of whatever a flag reads, newest first."""
+    versions = list_earlier_versions(Correction.kind.in_(_FLAGGED_KINDS))
+    prices = [version for version in versions if version.correction.kind == "price"]
+    costs = _load_earlier_costs(prices) if prices else {}
     return [
-        Undone(correction.code, correction.kind, correction.record_id, values, shown)
-        for correction, values, shown in list_earlier_versions(Correction.kind.in_(_FLAGGED_KINDS))
+        Undone(row.code, row.kind, row.record_id, {**values, **costs.get(row.id, {})}, shown)
+        for row, values, shown in versions
     ]
+
+
+def _load_earlier_costs(prices: Sequence[EarlierVersion]) -> dict[int, dict[str, int]]:
+    """Return, by correction id, the ``total`` that it replaced, and the ``estimate`` if that followed the price."""
+    opinion_id = (
+        select(func.max(Opinion.id))
+        .where(Opinion.proposal_id == Correction.record_id, Opinion.kind == "price")
+        .where(Opinion.at <= Correction.decided_at)
+        .correlate(Correction)
+    )
+    items = (
+        select(Correction.id, OpinionItem)
+        .join_from(Correction, OpinionItem, OpinionItem.opinion_id == opinion_id.scalar_subquery())
+        .where(Correction.id.in_([price.correction.id for price in prices]))
+    )
+    lines = group_by(db.session.execute(items), lambda row: row.id)
+    versions = select(ProposalVersion.proposal_id, ProposalVersion.estimate).where(
+        ProposalVersion.proposal_id.in_({price.correction.record_id for price in prices})
+    )
+    estimates = {(proposal_id, estimate.fen) for proposal_id, estimate in db.session.execute(versions)}
+    costs = {}
+    for correction, values, _shown in prices:
+        total = values.get("price") or sum(
+            _compute_earlier_amount(line, values) for _id, line in lines.get(correction.id, ())
+        )
+        costs[correction.id] = {"total": total}
+        # Staff fill in an estimate that the author left open.
+        if {(correction.record_id, 0), (correction.record_id, total)} <= estimates:
+            costs[correction.id]["estimate"] = total
+    return costs
+
+
+def _compute_earlier_amount(line: OpinionItem, prices: Mapping[str, int]) -> int:
+    unit_price = Money(prices.get(f"price-{line.number}", line.unit_price.fen))
+    return Item(line.item, line.unit, line.quantity, unit_price).amount.fen
 
 
 def load_photo_successors() -> dict[int, int]:

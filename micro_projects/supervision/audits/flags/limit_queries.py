@@ -51,7 +51,7 @@ def list_splits(
 
 
 def _rewind_part(part: Part, rewind: Rewind) -> Part:
-    cost = Money(rewind.read(part.code, "price").get("price", part.cost.fen))
+    cost = Money(rewind.read(part.code, "price").get("total", part.cost.fen))
     return part._replace(title=rewind.read_title(part.code, part.title), cost=cost)
 
 

@@ -36,14 +36,16 @@ def _rewind_work(work: Work, rewind: Rewind) -> Work:
         day=rewind.read_signing_date(work.code) or work.day,
         amount=rewind.read(work.code, "contract").get("amount", work.amount),
     )
-    for row in (row for row in rewind.undone[work.code] if row.kind == "receipt"):
-        is_only = len(work.receipt_ids) == 1
-        if "seller" in row.values and (is_only or work.receipt_ids[-1:] == [row.record_id]):
+    oldest = {row.record_id: row for row in rewind.undone[work.code] if row.kind == "receipt"}
+    # A corrected amount makes a new claim, and the returned one keeps the earlier amounts.
+    payment_id = min((receipt.payment_id for receipt in work.receipts if receipt.id in oldest), default=None)
+    if claimed := [receipt for receipt in work.receipts if receipt.payment_id == payment_id]:
+        earlier.amount = sum(receipt.charged for receipt in claimed)
+        earlier.provider = claimed[-1].seller
+        if (row := oldest.get(claimed[-1].id)) and "seller" in row.values:
             earlier.provider = Party(
                 "shop", "".join(row.values["seller"].split()), row.shown.get("seller", "")
             )
-        if is_only:
-            earlier.amount = row.values.get("share") or row.values.get("amount", earlier.amount)
     return earlier
 
 

@@ -56,7 +56,15 @@ from micro_projects.supervision.audits.flags.earlier_rules import (
 from micro_projects.supervision.audits.flags.money_queries import list_bids
 from micro_projects.supervision.audits.flags.peers.earlier_records import add_history
 from micro_projects.supervision.audits.flags.peers.participation_queries import add_activity, add_turnout
-from micro_projects.supervision.audits.flags.peers.rows import Party, Photo, PriceRow, Records, Step, Work
+from micro_projects.supervision.audits.flags.peers.rows import (
+    Party,
+    Photo,
+    PriceRow,
+    ReceiptRow,
+    Records,
+    Step,
+    Work,
+)
 from micro_projects.supervision.audits.flags.rules import ANSWERS
 from micro_projects.supervision.audits.flags.scope import place_name
 from micro_projects.supervision.oversight.models import Supervisor
@@ -191,20 +199,24 @@ def _add_receipts(works: dict[int, Work], *conditions: ColumnElement[bool]) -> N
     query = (
         select(
             PurchaseReceipt.id,
+            PurchaseReceipt.payment_id,
+            PaymentRequest.state,
             PurchaseReceipt.project_id,
             PurchaseReceipt.seller,
             PurchaseReceipt.seller_told,
             func.coalesce(PurchaseReceipt.share, PurchaseReceipt.amount),
         )
         .join(PaymentRequest, PaymentRequest.id == PurchaseReceipt.payment_id)
-        .where(PaymentRequest.state.not_in(VOID_PAYMENTS), *conditions)
+        .where(*conditions)
         .order_by(PurchaseReceipt.amount, PurchaseReceipt.id)
     )
-    for receipt_id, project, seller, public_name, amount in db.session.execute(query):
+    for receipt_id, payment_id, state, project, seller, public_name, amount in db.session.execute(query):
         if work := works.get(project):
-            work.receipt_ids.append(receipt_id)
-            work.amount += amount.fen
-            work.provider = Party("shop", "".join(seller.split()), public_name or "")
+            shop = Party("shop", "".join(seller.split()), public_name or "")
+            work.receipts.append(ReceiptRow(receipt_id, payment_id, shop, amount.fen))
+            if state not in VOID_PAYMENTS:
+                work.amount += amount.fen
+                work.provider = shop
 
 
 def _select_step(

@@ -48,8 +48,8 @@ class Work:
     unsolved: float | None = None
     """The share of residents who did not consider the problem solved."""
     reimbursed: bool = False
-    receipt_ids: list[int] = field(default_factory=list)
-    """The largest last."""
+    receipts: list[ReceiptRow] = field(default_factory=list)
+    """Those of returned claims too, the largest last."""
 
     @property
     def parties(self) -> list[Party]:
@@ -68,6 +68,15 @@ class Step(NamedTuple):
     minutes: float | None = None
     """The time since it could first be done."""
     passed: bool | None = None
+
+
+class ReceiptRow(NamedTuple):
+    """A receipt in a claim, with what it charges to the project."""
+
+    id: int
+    payment_id: int
+    seller: Party
+    charged: int
 
 
 class PriceRow(NamedTuple):
