@@ -11,7 +11,15 @@ from sqlalchemy import select
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.models import File
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
-from micro_projects.disclosure.masks import copies, log_entries, queries, rules, shown_parts, signed_parts
+from micro_projects.disclosure.masks import (
+    copies,
+    corrected_texts,
+    log_entries,
+    queries,
+    rules,
+    shown_parts,
+    signed_parts,
+)
 from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.layers import Layers, get_cell
 from micro_projects.disclosure.masks.models import Mask, MaskedText
@@ -124,7 +132,8 @@ def lift(*causes: str) -> None:
 def _apply_mask(mask: Mask) -> None:
     db.session.flush()
     record = queries.get_record(mask)
-    fields = queries.list_covered_fields(mask)
+    sources = Sources()
+    fields = corrected_texts.list_wordings(mask, sources)
     if mask.phrases is None:
         files = copies.list_files(record)
         mask.files = " ".join(sorted({*mask.files.split(), *(file.token for file in files)}))
@@ -147,7 +156,6 @@ def _apply_mask(mask: Mask) -> None:
             found = copies.read_copies(rows, {*needles, *rules.PLACEHOLDERS})
             values |= found
             sought = dict.fromkeys(found, wanted) | sought
-    sources = Sources()
     Layers(values, sources).add(mask, sought)
     mask.is_linked = True
     db.session.flush()

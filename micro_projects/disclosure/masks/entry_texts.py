@@ -6,11 +6,12 @@ import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, SQLColumnExpression, false, or_, select
 
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.corrections.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks import rules
 from micro_projects.disclosure.masks.quotations import Quotation, Source
@@ -21,6 +22,19 @@ from micro_projects.web.i18n.messages import format_message
 
 EntryKey = tuple[int, int]
 """(Log id, index)."""
+
+
+class Change(NamedTuple):
+    """A corrected field, with the names of the parts that hold its texts and the code of its record."""
+
+    field: str
+    old: str
+    new: str
+    about: str
+
+
+def _get_part(value: object) -> str:
+    return str(value.get("part", "")) if isinstance(value, dict) else ""
 
 
 @dataclass(slots=True)
@@ -46,7 +60,28 @@ class EntryTexts:
 
     def list_foreign_parts(self, source: Source) -> dict[str, bool]:
         """Return which parts belong to other records."""
-        return source.list_foreign_parts(self.first.facts, self.entry.subject_code or "")
+        foreign = source.list_foreign_parts(self.first.facts, self.entry.subject_code or "")
+        # Only notices and minutes quote posts: one that imitates a receipt must not blank its history.
+        may_quote = source.is_titled or self.first.facts.get("corrected_record") in ("notice", "minutes")
+        for change in self.list_changes():
+            if not may_quote or source.is_foreign_field(
+                change.field, self.first.bodies.get(change.about, "")
+            ):
+                foreign |= {name: True for name in (change.old, change.new) if name}
+        return foreign
+
+    def list_changes(self) -> list[Change]:
+        """Return what a correction changed; nothing for other entries."""
+        changes = self.first.facts.get("changes", ()) if self.first.entry.kind == ENTRY_KIND else ()
+        return [
+            Change(
+                change["field"],
+                old=_get_part(change["old_value"]),
+                new=_get_part(change["new_value"]),
+                about=_get_part(change.get("field_of")),
+            )
+            for change in changes
+        ]
 
     def mask(self, quoted: Mapping[str, Sequence[Quotation]]) -> dict[str, str]:
         """Return these parts without their quotations.

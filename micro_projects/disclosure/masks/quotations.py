@@ -10,6 +10,8 @@ from typing import Any
 
 from micro_projects.disclosure.masks import rules
 
+DISCUSSED = ("answer", "argument", "comment", "question")
+"""The log quotes these posts only in the notice of the deliberation."""
 _PROPOSAL_KEYS = ("title", "problem", "wish", "location", "beneficiaries")
 _CODE = r"[A-Z][A-Z0-9]*(?:-[A-Z0-9]+)+"
 _FIGURE = re.compile(rf"{_CODE}|¥|\d[,.:]\d|\d ?[年月日票]|通过|入选|同意|表决")  # zh only
@@ -47,6 +49,13 @@ class Source:
         if key == "activities" and self.table_name == "activity" and facts.get("number") != self.number:
             return True
         return is_foreign or bool(named & self.other_codes)
+
+    def is_foreign_field(self, path: str, code: str) -> bool:
+        """Return whether a corrected field is another record's. `code` is the proposal's, in a batch's notice."""
+        key = path.rpartition("-")[2]
+        if code in self.other_codes or (self.table_name in DISCUSSED and not code):
+            return True
+        return key in _PROPOSAL_KEYS and not self.is_titled and self.table_name != "activity"
 
     def may_fill(self, key: str, text: str) -> bool:
         """Return whether the system ever copies this record's text under `key`."""

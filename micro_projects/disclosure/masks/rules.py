@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Collection, Iterator
+from difflib import SequenceMatcher
 from typing import Any
 
 HIDDEN = "（已隐藏）"  # zh only
@@ -14,6 +15,8 @@ PLACEHOLDERS = (HIDDEN, HELD, REDACTED)
 
 DISTINCT_LENGTH = 6
 """A shorter text may occur by chance, so it counts as a copy only on its own, in quotation marks or as a cell."""
+_ALIKE = 0.5
+"""A passage that keeps less of a text than this has replaced it, rather than reworded it."""
 _OPENERS = '“《"\n,;：'  # zh only
 _CLOSERS = '”》"\r\n,;（。'  # zh only
 _TEXT_KEYS = frozenset(
@@ -61,6 +64,23 @@ def replace_phrases(text: str, phrases: Collection[str], placeholder: str) -> st
         if phrase in text:
             text = _compile_phrase(phrase).sub(placeholder, text)
     return text
+
+
+def find_rewording(phrase: str, *, old: str, new: str) -> str:
+    """Return what a phrase became when `old` was corrected to `new`; empty if it is absent, unchanged or removed."""
+    bare = strip_final_stop(phrase)
+    if bare == strip_final_stop(old):
+        return "" if has_placeholder(new) else new
+    found = _compile_phrase(bare).search(old)
+    if found is None or bare in new:
+        return ""
+    reworded = ""
+    for tag, start, end, new_start, new_end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        if tag == "equal":
+            reworded += old[max(start, found.start()) : min(end, found.end())]
+        elif start < found.end() and end > found.start():
+            reworded += new[new_start:new_end]
+    return reworded if SequenceMatcher(None, bare, reworded, autojunk=False).ratio() >= _ALIKE else ""
 
 
 def rewrite_json(stored: str, rewrite: Rewrite) -> str:

@@ -11,11 +11,11 @@ from sqlalchemy import Select, func, or_, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import BytePosition
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
-from micro_projects.disclosure.masks import copies, queries, rules
+from micro_projects.disclosure.masks import copies, corrected_texts, queries, rules
 from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.entry_texts import EntryTexts, load_texts
 from micro_projects.disclosure.masks.models import Mask, MaskedPassage, MaskedText
-from micro_projects.disclosure.masks.quotations import Quotation, Source
+from micro_projects.disclosure.masks.quotations import DISCUSSED, Quotation, Source
 from micro_projects.disclosure.masks.shown_parts import PartKey
 from micro_projects.disclosure.masks.sources import Sources, load_source
 from micro_projects.disclosure.redactions import queries as redaction_queries
@@ -23,8 +23,6 @@ from micro_projects.disclosure.redactions.models import RedactionPart
 from micro_projects.disclosure.redactions.rules import NEVER
 from micro_projects.extensions import db
 
-_DISCUSSED = ("answer", "argument", "comment", "question")
-"""The log quotes these posts only in the notice of the deliberation."""
 _LOGGED_WHEN_WRITTEN = (
     "audit_response",
     "finding_answer",
@@ -70,7 +68,7 @@ def _iter_readable(keys: Collection[PartKey]) -> Iterator[tuple[LogEntry, str]]:
 
 def find_passages(mask: Mask, sources: Sources) -> dict[PartKey, set[str]]:
     """Return the phrases of a mask that each part quotes, including the parts that an appeal could bring back."""
-    fields = queries.list_covered_fields(mask)
+    fields = corrected_texts.list_wordings(mask, sources)
     for file in queries.list_files(mask.cause):
         if file.sealed_alt and not _repeats_subject(file.sealed_alt, file.subject_id):
             fields.append(("alt", file.sealed_alt))
@@ -136,7 +134,7 @@ def _load_candidates(source: Source, phrases: Collection[str], place_id: int) ->
         query = _select_entry_keys(place_id).join(
             table, (table.c.log_id == LogEntry.log_id) & (table.c["index"] == LogEntry.index)
         )
-        if source.table_name in _DISCUSSED:
+        if source.table_name in DISCUSSED:
             query = query.where(LogEntry.kind.in_(("notice.D2", "correction", rules.REPLACEMENT)))
         query = query.where(or_(*(BytePosition(table.c.body, start.encode()) > 0 for start in starts)))
         keys.update((log_id, index) for log_id, index in db.session.execute(query))

@@ -37,6 +37,8 @@ _LINE_LENGTH = 18  # what a phone shows in one line
 _TYPED_KEYS = LONG | {"title", "location", "maintainer"}
 _FIXED_KEYS = frozenset({"pack", "period", "projects", "motion"})
 """Frozen rules, counted results and what was put to the vote."""
+_QUOTED_KEYS = frozenset({"comments", "opinions"})
+"""Other people's words, which have records of their own."""
 RESTARTS = N_("这项更正可能影响是否提出异议，公示期从更正之日起重新计算。")
 KEEPS_PERIOD = N_("公示期不变。")
 REPOST = N_("公示%(notice)s已经更正，请重新打印，换下公告栏上的那一张。")
@@ -124,7 +126,7 @@ class NoticeText(Correctable):
                 )
                 keeps_figures = clerical_rules.list_figures(new) == clerical_rules.list_figures(field.value)
                 require(is_allowed, RECORD_FIXED if keeps_figures else FIGURES_FIXED)
-            elif not field.name.startswith("proposals-"):
+            elif not field.name.startswith("proposals-") or _QUOTED_KEYS & set(field.name.split("-")):
                 require(clerical_rules.is_clerical(published, new, field.names), RECORD_FIXED)
             elif "-text-" in field.name:
                 require(clerical_rules.is_minor(published, new), PROPOSAL_TEXT_FIXED)
