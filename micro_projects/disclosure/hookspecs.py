@@ -82,6 +82,11 @@ def require_impartial_confirmer(
 
 
 @Hook
+def check_oversight_of(person_id: int, entry: LogEntry, file_tokens: Sequence[str], now: datetime, /) -> bool:
+    """Return whether an entry or file is oversight of a person's office or work."""
+
+
+@Hook
 def check_hiding_reversible(cause: str, /) -> bool:
     """Return whether the moderation review with this token can still restore what it hid."""
 

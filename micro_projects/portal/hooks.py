@@ -14,6 +14,7 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 BINDINGS = (
     disclosure_hookspecs.mask_changed.bind("proposal", search_index.reindex_masked_proposal),
     disclosure_hookspecs.mask_changed.bind("project", search_index.reindex_masked_project),
+    disclosure_hookspecs.check_oversight_of.bind(oversight_posts.check_oversight_of),
     disclosure_hookspecs.require_impartial_confirmer.bind(oversight_posts.require_impartial_confirmer),
     moderation_hookspecs.find_oversight.bind(oversight_posts.find_oversight),
     moderation_hookspecs.get_post_sources.bind(post_sources.get_sources),

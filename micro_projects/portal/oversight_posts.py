@@ -19,7 +19,7 @@ from micro_projects.deliberation.moderation.rules import (
     PostKey,
 )
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.masks.signed_parts import load_bodies
 from micro_projects.disclosure.redactions.rules import OFFICES as REDACTING_OFFICES
 from micro_projects.execution.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as project_queries
@@ -68,12 +68,21 @@ def require_impartial_confirmer(
     entry: LogEntry, file_tokens: Collection[str], requesting_office: str, now: datetime
 ) -> None:
     """Refuse a redaction that the office concerned would decide. Hiding has impartial reviewers instead."""
-    file_ids = db.session.scalars(select(File.id).where(File.token.in_(file_tokens))).all()
-    found = [_describe_entry(entry, now), *(find_oversight(PostKey("file", key), now) for key in file_ids)]
-    for oversight in filter(None, found):
+    for oversight in _list_oversight(entry, file_tokens, now):
         confirming = [office for office in REDACTING_OFFICES if office != requesting_office]
         confirmer_ids = _find_holders(entry.path, confirming, now)
         require(oversight.concerned_ids.isdisjoint(confirmer_ids), NO_IMPARTIAL_CONFIRMER)
+
+
+def check_oversight_of(person_id: int, entry: LogEntry, file_tokens: Collection[str], now: datetime) -> bool:
+    """Return whether an entry or file is oversight of a person's office or work."""
+    return any(person_id in found.concerned_ids for found in _list_oversight(entry, file_tokens, now))
+
+
+def _list_oversight(entry: LogEntry, file_tokens: Collection[str], now: datetime) -> list[Oversight]:
+    file_ids = db.session.scalars(select(File.id).where(File.token.in_(file_tokens))).all()
+    found = [_describe_entry(entry, now), *(find_oversight(PostKey("file", key), now) for key in file_ids)]
+    return list(filter(None, found))
 
 
 def _describe_entry(entry: LogEntry, now: datetime) -> Oversight | None:
@@ -82,7 +91,7 @@ def _describe_entry(entry: LogEntry, now: datetime) -> Oversight | None:
     if entry.kind.startswith(("inspection", "supervision.report")) and entry.subject_code:
         return _describe_report(entry.subject_code, now)
     if entry.kind.startswith("finding."):
-        facts = redaction_queries.content(entry.log_id, entry.index)["facts"].body
+        facts = load_bodies(entry).get("facts")
         if code := json.loads(facts or b"{}").get("finding"):
             return _describe_finding(finding_queries.finding(code), now)
     return None

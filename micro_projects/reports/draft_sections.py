@@ -8,6 +8,7 @@ from datetime import datetime
 from flask_babel import gettext as _
 
 from micro_projects.disclosure.corrections.links import build_history_url
+from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.reports import overview, queries, rules
@@ -260,6 +261,10 @@ class FindingSections:
                 text=finding.told,
             )
         )
+        if has_placeholder(finding.text):  # drafts circulate, and each reading of the original is counted
+            draft.add_prompt(
+                _("原文已隐藏。审计员和责任方可在该发现事项的页面查看，请用可以公开的文字概述。")
+            )
         draft.add_sentences(
             _("责任方：%(offices)s。", offices=name_addressees(finding)),
             _("整改期限为%(day)s。", day=day(deadline, weekday=False)) if deadline else "",

@@ -15,7 +15,7 @@ from micro_projects.deliberation.moderation.forms import HoldPolicyForm
 from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.masks import queries as mask_queries
-from micro_projects.disclosure.masks.rules import HELD, HIDDEN
+from micro_projects.disclosure.masks.rules import HELD, HIDDEN, has_placeholder
 from micro_projects.disclosure.notices import current_text
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
 from micro_projects.disclosure.notices.digest import build_digest
@@ -125,10 +125,11 @@ def _read_record_from_url() -> tuple[str, str] | None:
 
 
 @bp.app_template_global()
-def load_record_notice(*titles: object) -> RecordNotice | None:
+def load_record_notice(*titles: object, finding_text: str = "") -> RecordNotice | None:
     """Return why the page's record is out of view. Runs no query unless a title holds a placeholder."""
     is_masked = any(placeholder in str(title) for title in titles for placeholder in (HELD, HIDDEN))
-    record = _read_record_from_url() if is_masked else None
+    # Auditors and addressees need the way to a finding's text after its redaction too.
+    record = _read_record_from_url() if is_masked or has_placeholder(finding_text) else None
     review = post_queries.find_record_review(*record) if record else None
     if review is None:
         return None

@@ -312,10 +312,24 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     companions = queries.list_confirmed_with(row)
     if upheld:  # lifted one by one, each would reapply all the others
         mask_actions.lift(*(companion.code for companion in companions))
+    else:
+        for kept in (*companions, row):
+            _require_impartial_rejection(by, kept, now)
     for decided in (*companions, row):
         _decide_appeals(by, decided, upheld, now)
     message = build_message(UPHELD if upheld else REJECTED, code=row.code)
     _notify_people({open_appeal.person_id for open_appeal in appeals}, row, message, now)
+
+
+def _require_impartial_rejection(by: Actor, row: Redaction, now: datetime) -> None:
+    """Nobody keeps their own oversight redacted, unless a court or an impartial hiding calls for it."""
+    if mask_queries.list_masks(row.cause or "") if row.follows_hiding else row.ground == "court":
+        return
+    key = (row.log_id, row.index)
+    first = load_texts([key])[key].first.entry
+    require(
+        not disclosure_hookspecs.check_oversight_of(by.id, first, row.files.split(), now), rules.OWN_OVERSIGHT
+    )
 
 
 def _decide_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:

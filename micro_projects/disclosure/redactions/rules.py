@@ -89,6 +89,12 @@ OTHER_OFFICE = Refusal(
     N_("请由另一个部门的同事确认；请求人自己可以退回。"),
     403,
 )
+OWN_OVERSIGHT = Refusal(
+    "redaction_own_oversight",
+    N_("这项监督记录涉及您的岗位或您经办的工作，不能由您驳回申诉。"),
+    N_("您可以恢复公开，或者交给与此事无关的专员或代理人裁决。"),
+    403,
+)
 TOOK_PART = Refusal(
     "redaction_took_part",
     N_("您参与过这件遮盖，不能裁决对它的申诉。"),

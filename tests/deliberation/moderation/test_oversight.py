@@ -1,7 +1,11 @@
 """Nobody hides, or reviews the hiding of, a finding about their own office or work."""
 
+from io import BytesIO
+from zipfile import ZipFile
+
 import pytest
 
+from builders.corrections import CorrectionForms
 from builders.oversight import SupervisionScenario
 from builders.visitors import Visits
 from micro_projects.community.people.queries import holders
@@ -99,3 +103,18 @@ def test_author_publishes_without_the_passage_when_nobody_can_review(works, page
     assert INSULT not in pages.sees("", review) + pages.sees("moderator", review)
     assert INSULT in pages.presses("officer", review, "/words", reason="办理发现事项。").text
     assert findings() == []
+
+
+def test_a_redacted_finding_stays_readable_and_its_addressees_cannot_keep_it_redacted(works, pages):
+    page, post = raise_finding(works)
+    entry = next(row for row in log_queries.entries_of(works.project.ref) if row.kind == "finding.raised")
+    redaction = f"/redactions/QH-{entry.index}-R1"
+    review = pages.sends("district", f"{post}/hide", **HIDE)
+    pages.presses("officer", redaction, "/confirm")
+    assert review in pages.opens("auditor", page).html
+    draft = ZipFile(BytesIO(CorrectionForms(works).read("/reports/FT-LH/2026/audit.docx", "auditor").file))
+    assert "可在该发现事项的页面查看" in draft.read("word/document.xml").decode()
+    pages.presses("moderator", review, "/decide", outcome="keep", reason="属于监督意见。")
+    assert "不能由您驳回" in pages.presses("officer2", redaction, "/decide", 403, upheld="no").text
+    pages.presses("officer2", redaction, "/decide", upheld="yes")
+    assert FACT in pages.sees("", page)
