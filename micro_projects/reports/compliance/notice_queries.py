@@ -85,10 +85,9 @@ def load_notices(
                     unanswered,
                     is_summary=notice.is_summary,
                     overdue=overdue,
-                    box_checked=rules.was_box_checked(notice.letter_box_at, box_due_at, now)
-                    if notice.has_box
-                    else None,
+                    box_checked=rules.was_box_checked(notice.letter_box_at, box_due_at, now),
                     is_binding=bool(released_at or gated),
+                    has_box=bool(notice.has_box),
                 )
             disclosures[subject_id, kind].append(variants[key])
         failures += [

@@ -113,6 +113,7 @@ class Disclosure(NamedTuple):
     box_checked: bool | None = None
     is_binding: bool = True
     """Whether it held or still holds the subject, rather than having been replaced."""
+    has_box: bool = True
 
 
 def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
@@ -164,8 +165,9 @@ def check_disclosure(
         "answered_in_time": find_worst(
             [Check(not notice.overdue, notice.overdue or notice.url) for notice in notices]
         ),
-        "box_checked": find_worst([Check(notice.box_checked, notice.url) for notice in binding]),
     }
+    if box_checks := [Check(notice.box_checked, notice.url) for notice in binding if notice.has_box]:
+        checks["box_checked"] = find_worst(box_checks)
     return Cell(checks, first.url, first.published_at)
 
 
@@ -212,7 +214,8 @@ def _check_delivery_notice(notice: Disclosure, has_period: bool, now: datetime) 
     if has_period and notice.is_binding:
         checks["long_enough"] = Check(_ran_long_enough(notice), url)
         checks["posted"] = Check(_was_posted(notice, now), url)
-        checks["box_checked"] = Check(notice.box_checked, url)
+        if notice.has_box:
+            checks["box_checked"] = Check(notice.box_checked, url)
     return checks
 
 
@@ -227,7 +230,7 @@ def list_omissions(notices: Collection[Disclosure], now: datetime) -> list[str]:
     """Return the labels of what was left undone at the notice board, for any subject of one notice."""
     failed = {
         "posted": any(notice.is_binding and _was_posted(notice, now) is False for notice in notices),
-        "box_checked": any(notice.box_checked is False for notice in notices),
+        "box_checked": any(notice.has_box and notice.box_checked is False for notice in notices),
     }
     return [CHECKS[name][1] for name, has_failed in failed.items() if has_failed]
 
