@@ -166,7 +166,10 @@ def test_nobody_reaches_two_money_accounts_or_confirms_out_of_turn(council, cloc
     for role in ("admin", "new admin", "officer"):
         assert council.post(role, f"{PAGE}/slips", handover=1, person=treasurer).status_code == 403
     assert council.post("admin", f"{PAGE}/slips", handover=1, person=worker).status_code == 200
-    assert council.post("affairs", f"{PAGE}/slips", handover=1, person=treasurer).status_code == 200
+    # An approver who has been replaced could otherwise release a payment that they verified.
+    council.use_code(council.issue_slips("affairs")["卫审"])
+    assert council.post("officer", f"{PAGE}/slips", handover=1, person=treasurer).status_code == 403
+    assert council.post("finance", f"{PAGE}/slips", handover=1, person=treasurer).status_code == 200
 
     clock.forward(timedelta(days=60))
     assert council.list_steps("handovers") == []

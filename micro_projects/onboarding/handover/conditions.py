@@ -112,15 +112,18 @@ class Conditions:
 
     def find_issuers(self, handover: Handover) -> frozenset[int]:
         """Return the present and outgoing office holders, without those whose account comes from these slips."""
-        since = (handover.decided_at or self.scope.now).astimezone(ZONE).date()
-        outgoing = self.scope.filter_available(
-            term.person_id
-            for term in self._recent_terms
-            if term.place_id == handover.place_id and term.until_on and term.until_on >= since
-        )
+        outgoing = self.scope.filter_available(term.person_id for term in self._list_outgoing_terms(handover))
         newcomers = {person.id for person in self.successors[handover.id] if person.row.needs_slip}
         present = self.scope.find_people(CONFIRMERS, handover.place_id)
         return (outgoing | present).difference(newcomers, self._unproven)
+
+    def _list_outgoing_terms(self, handover: Handover) -> list[RoleHolding]:
+        since = (handover.decided_at or self.scope.now).astimezone(ZONE).date()
+        return [
+            term
+            for term in self._recent_terms
+            if term.place_id == handover.place_id and term.until_on and term.until_on >= since
+        ]
 
     def may_issue(self, handover: Handover, issuer_id: int, chosen: Sequence[Successor]) -> bool:
         """Return whether an issuer, who could use these slips, would reach only one account that handles money."""
@@ -134,7 +137,10 @@ class Conditions:
             and issuer_id in (person.id, *(slip.issued_by for slip in person.slips))
         }
         issuer = self.scope.actors.get(issuer_id)
-        held = issuer.roles_in(self.scope.paths[handover.place_id]) & MONEY_ROLES if issuer else set()
+        present = issuer.roles_in(self.scope.paths[handover.place_id]) if issuer else ()
+        # A duty that has passed still counts: its holder may have signed a payment that is not yet released.
+        passed = [term.role for term in self._list_outgoing_terms(handover) if term.person_id == issuer_id]
+        held = {*present, *passed} & MONEY_ROLES
         return len(reached) == 1 and held <= wanted[0].roles  # their own duty ends when that slip is used
 
     def list_issuable(self, handover: Handover, issuer_id: int) -> list[Successor]:
