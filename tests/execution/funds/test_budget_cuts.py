@@ -1,6 +1,7 @@
 """Two people cut the year's uncommitted money, and every page and check follows."""
 
 import pytest
+from sqlalchemy import select
 from sqlalchemy.exc import DBAPIError
 from verification.verifying.conftest import run_verifier
 
@@ -9,6 +10,9 @@ from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.cycles.presets import fit_to_budget
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import actions as redaction_actions
+from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.top_ups import cut_queries
@@ -59,6 +63,21 @@ def test_a_cut_needs_a_second_person_and_lowers_the_public_total(works, people, 
     sign_due(works.app)
     (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
     assert run_verifier(tmp_path / "bundle.zip")[1]["findings"] == []
+
+
+def test_a_redacted_reason_leaves_the_cuts_page(works, people):
+    record_cut(people, "3万")
+    people.presses("district", CUT, "/confirm")
+    with begin_write() as now:
+        index = db.session.scalar(select(LogEntry.index).filter_by(kind="money.cut"))
+        entry, log = redaction_queries.entry("QH", index)
+        redaction = redaction_actions.request(
+            works.as_("officer"), entry, log, ["facts", "text"], "personal", "第四十七条", now
+        )
+        redaction_actions.confirm(works.as_("district"), redaction, log, now)
+    page = people.sees("resident01", CUT)
+    assert "30,000" in page
+    assert "财政收入下降" not in page
 
 
 def test_money_committed_before_the_confirmation_is_not_cut(works, people):

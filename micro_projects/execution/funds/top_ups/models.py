@@ -3,10 +3,11 @@
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
+from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.execution.funds.top_ups.rules import MACHINE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -42,7 +43,7 @@ class TopUp(HasState, Base):
     amount: Mapped[Money]
     document: Mapped[str]
     """The reference number of the granting document."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     office: Mapped[str]
     """A key of `two_person_rule.OFFICES`."""
     recorded_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
@@ -50,6 +51,12 @@ class TopUp(HasState, Base):
     decided_office: Mapped[str | None]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     is_cut: Mapped[bool] = mapped_column(default=False, server_default=false())
+
+    @declared_attr
+    def reason_told(cls) -> Mapped[str]:
+        """The reason, or a placeholder if its log entry's facts are redacted."""
+        reason = redact_column(cls.reason, "cycle", cls.cycle_id, "money.", "facts", at=cls.state_since)
+        return column_property(reason, deferred=True)
 
 
 enforce_transitions("top_up", MACHINE)
