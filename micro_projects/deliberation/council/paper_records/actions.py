@@ -86,8 +86,11 @@ def confirm_record(by: Actor, session: CouncilSession, now: datetime) -> None:
     record.reviewed_at = now
     record.confirmed = True
     audit_trail.write_audit_entry(by, "session.confirm_record", session.ref, now, record=record.id)
+    announced_at = session.starts_at
     require(replay.replay_record(chair, session, record, now) == record.results_json, rules.ENTER_AGAIN)
     recipients = {chair.id, *(member.person_id for member in members_of(session))}
+    if session.starts_at != announced_at:  # a later message would fold away the absent members' warning
+        recipients &= {chair.id, *record.proceedings.attendance}
     if session.state == "closed":
         minutes_actions.publish_paper_minutes(by, chair, session, now)
         recipients -= record.proceedings.attendance.keys()  # they were just notified of the minutes

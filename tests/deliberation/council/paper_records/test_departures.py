@@ -156,7 +156,9 @@ def test_meeting_on_an_earlier_day_needs_a_reason_and_an_absent_members_dispute_
     assert meeting.session.starts_at == started_at
     assert resolving.recount_votes(batch.council, tmp_path) == (1, 1, [])
 
-    assert "记录称已事先告知您" in batch.read("council20", "/letters")
+    letters = batch.read("council20", "/letters")
+    assert "记录称已事先告知您" in letters
+    assert "纸面记录已经确认" not in letters
     meeting.send("resident01", "/disputes/new", 403, reason="没有人告诉我")
     meeting.send("council20", "/disputes/new", reason="没有人告诉我")
     batch.clear_notice(meeting.proposal, "D3")
