@@ -48,6 +48,12 @@ HEARD_OTHER = Refusal(
     N_("请当场再核对一遍。仍不一致的，选“没有通过”，并提醒对方：可能有人冒用了他们的登录账号。"),
     422,
 )
+HEARD_OTHER_SELLER = Refusal(
+    "heard_other_seller",
+    N_("电话里报的账号与登记的不一致，没有确认。"),
+    N_("请当场再核对一遍。仍不一致的，选“没有通过”：报销人填写的账号有误。"),
+    422,
+)
 HEARD_OTHER_REFUND = Refusal(
     "heard_other_refund",
     N_("电话里报的账号与登记的不一致，没有确认。"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import render_template, request, url_for
+from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.execution.blueprint import bp
@@ -11,6 +11,7 @@ from micro_projects.execution.procurement import pages as procurement_pages
 from micro_projects.execution.project import award_queries, page_queries
 from micro_projects.execution.project.forms import RegisterContractor
 from micro_projects.execution.project.machine import STATES, TONES
+from micro_projects.execution.purchases import seller_queries
 from micro_projects.kernel import text
 from micro_projects.web import paging
 from micro_projects.web.access import allow
@@ -59,9 +60,12 @@ def contractors() -> str:
 
 @bp.get("/contractors/<credit_code>")
 @allow("project.read")
-def contractor(credit_code: str) -> str:
+def contractor(credit_code: str) -> ResponseReturnValue:
     """Show a contractor's public page: performance record, suspensions and contracts."""
     company = award_queries.contractor(credit_code)
+    if company.kind == "seller":  # named in public only on its receipts, which follow redactions
+        code, number = seller_queries.locate_latest_claim(company)
+        return redirect(url_for("projects.payment", code=code, number=number))
     rows = page_queries.of_contractor(company.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)
     by = get_actor_or_none()

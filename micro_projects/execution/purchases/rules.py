@@ -122,7 +122,7 @@ SELLER_FIXED = Refusal(
     N_("请先退回报销单（已拨付的先冲回），再重新提交。"),
     422,
 )
-SELLER_UNVERIFIED = N_("商家的收款账户尚未经财务核实。")
+SELLER_UNVERIFIED = N_("商家的收款账户尚未通过财务核实。")
 DATE_PASSED = Refusal("date_passed", N_("预告的日期已经过了。"), N_("请填今天或以后的日期。"), 422)
 
 

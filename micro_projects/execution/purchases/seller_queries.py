@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from sqlalchemy import ScalarSelect, func, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contractors.models import Contractor
@@ -37,6 +38,17 @@ def list_claims(seller: Contractor) -> Sequence[PaymentRequest]:
     """Return the claims that name a seller, except returned ones."""
     query = select(PaymentRequest).filter_by(direct_payee=seller.credit_code)
     return db.session.scalars(query.where(PaymentRequest.state != "returned")).all()
+
+
+def locate_latest_claim(seller: Contractor) -> tuple[str, int]:
+    """Return the project code and number of a seller's latest claim. A seller is only ever added by a claim."""
+    query = (
+        select(SubjectRow.code, PaymentRequest.number)
+        .join_from(PaymentRequest, SubjectRow, SubjectRow.id == PaymentRequest.project_id)
+        .where(PaymentRequest.direct_payee == seller.credit_code)
+    )
+    code, number = db.session.execute(query.order_by(PaymentRequest.id.desc()).limit(1)).one()
+    return code, number
 
 
 def list_account_owners(number_index: bytes) -> list[tuple[Contractor, PayeeAccount]]:

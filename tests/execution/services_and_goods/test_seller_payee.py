@@ -86,6 +86,7 @@ def test_bank_order_pays_the_seller_after_an_independent_check(works, forms, tmp
     assert ACCOUNT not in page.html
     client = works.app.test_client()
     assert "街坊茶点铺" not in client.get("/contractors").text
+    assert client.get(check.removesuffix("/account")).location == page.path
     assert client.get("/open-data/FT-LH/2026/payments.json").json["rows"][0]["payee_type"] == "seller"
     assert_records_are_sound(works, tmp_path)
 
@@ -94,7 +95,10 @@ def test_refused_account_returns_the_claim_and_the_next_is_paid_only_by_transfer
     with begin_write():
         works.founded.place().unused_features = "bank"
     check = claim_and_accept(forms)
-    forms.sign_in("finance").submit(f"{check}/refuse", reason="商家报的账号不同。")
+    finance = forms.sign_in("finance")
+    assert "报销人填写的账号有误" in finance.tries(check, called="0000-1", heard=OTHER_ACCOUNT).errors
+    assert "报销人和审计员可以看到" in finance.get(f"{check}/refuse").text
+    assert "报销单须先退回" in finance.submit(f"{check}/refuse", reason="商家报的账号不同。").text
     take_step(works, "finance", "payment.return", reason="账号不对。")
     with pytest.raises(Stuck, match="请填写商家的开户行和账号"):
         forms.submit("worker1", "/purchase/receipts", declared="y")

@@ -187,10 +187,11 @@ def confirm_account(
     require_untied(by.id, account.contractor_id, now)
     people_actions.require_independent_signer(by, now)
     mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
+    if isinstance(whose, queries.ContractorInArea) and whose.firm.kind == "seller":
+        _require_independent_check(by, whose.firm, called)
+        mismatch_error = refusals.HEARD_OTHER_SELLER
     require(encryption.number_index(heard) == account.number_index, mismatch_error)
     if isinstance(whose, queries.ContractorInArea):
-        if whose.firm.kind == "seller":
-            _require_independent_check(by, whose.firm, called)
         _retire_seller_account(by, account, now)
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
     live_accounts = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
