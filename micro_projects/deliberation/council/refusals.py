@@ -157,7 +157,9 @@ ALREADY_DECIDED = Refusal("already_decided", N_("这条更正已经处理，或�
 OPEN_SUGGESTIONS = Refusal(
     "open_suggestions", N_("还有%(open)d条更正没有处理，暂不能签署。"), N_("请召集人先逐条处理。")
 )
-NOT_SIGNER = Refusal("not_signer", N_("纪要由召集人和抽签产生的两位成员签署。"), N_("不需要您办理。"), 403)
+NOT_SIGNER = Refusal(
+    "not_signer", N_("纪要由召集人和轮值或抽签确定的两位成员签署。"), N_("不需要您办理。"), 403
+)
 ALREADY_SIGNED = Refusal("already_signed", N_("您已经签署了。"), N_("不需要再办。"))
 MINUTES_STAND = replace(ALREADY_SIGNED, why=N_("纪要已经生效，或者还没有起草，现在不用签署。"))
 NO_REQUIREMENT = Refusal(
