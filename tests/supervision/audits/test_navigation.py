@@ -51,7 +51,7 @@ def test_auditor_reaches_flagged_payment_in_four_pages_and_finding_form_in_five(
     assert "¥4,000.00" in payment
     for page in (dashboard, payment):
         form = follow_link(client, page, f"/findings/new/project/{bank.code}\\?payment=1")
-        assert "第1号请款" in form or "第1笔" in form, form
+        assert "第1号付款申请" in form or "第1笔" in form, form
 
 
 def test_sign_in_sends_non_auditors_to_tasks_and_honours_next_url(bank: Bank, client: Client) -> None:
