@@ -72,7 +72,7 @@ def test_a_redacted_reason_leaves_the_cuts_page(works, people):
         index = db.session.scalar(select(LogEntry.index).filter_by(kind="money.cut"))
         entry, log = redaction_queries.entry("QH", index)
         redaction = redaction_actions.request(
-            works.as_("officer"), entry, log, ["facts", "text"], "personal", "第四十七条", now
+            works.as_("officer"), entry, log, ["said-1"], "personal", "第四十七条", now
         )
         redaction_actions.confirm(works.as_("district"), redaction, log, now)
     page = people.sees("resident01", CUT)

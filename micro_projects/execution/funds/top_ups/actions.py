@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.execution.funds import notifications, rules, two_person_rule
 from micro_projects.execution.funds.actions import Move, post, transfer_between_batches
 from micro_projects.execution.funds.freezes import queries as freeze_queries
@@ -21,7 +22,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 POSTED = N_("区财政为%(year)d年度资金追加拨款%(amount)s，依据%(document)s。理由：%(reason)s")
-_CUT = N_("%(year)d年度资金调减%(amount)s，依据%(document)s。理由：%(reason)s")
+_CUT = N_("%(year)d年度资金调减%(amount)s，依据%(document)s。")
 _CUT_DECLINED = N_("您登记的资金调减（%(document)s）已被退回，年度资金未变。")
 
 
@@ -72,10 +73,12 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     audit_trail.apply_transition(
         row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
     )
-    params = {"amount": row.amount, "document": row.document, "reason": row.reason}
+    params: dict[str, object] = {"amount": row.amount, "document": row.document}
+    if not row.is_cut:
+        params["reason"] = row.reason
     facts = {
         "offices": [row.office, row.decided_office],
-        "reason": row.reason,
+        "reason": mark_user_text(row.reason) if row.is_cut else row.reason,
         "reference": row.document,
     }
     message = build_message(_CUT if row.is_cut else POSTED, year=cycle.year, **params)

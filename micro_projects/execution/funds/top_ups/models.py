@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -54,8 +54,16 @@ class TopUp(HasState, Base):
 
     @declared_attr
     def reason_told(cls) -> Mapped[str]:
-        """The reason, or a placeholder if its log entry's facts are redacted."""
-        reason = redact_column(cls.reason, "cycle", cls.cycle_id, "money.", "facts", at=cls.state_since)
+        """The reason, or a placeholder if it is redacted. A cut publishes it as a part of its own."""
+        reason = case(
+            (
+                cls.is_cut,
+                redact_column(cls.reason, "cycle", cls.cycle_id, "money.cut", "said", at=cls.state_since),
+            ),
+            else_=redact_column(
+                cls.reason, "cycle", cls.cycle_id, "money.top_up", "facts", at=cls.state_since
+            ),
+        )
         return column_property(reason, deferred=True)
 
 
