@@ -162,6 +162,8 @@ def iter_copy_rows(record: Record, place_id: int) -> Iterator[Rows]:
         yield from _iter_family_rows(family)
         rounds = _select("round_id", _match("round_project", "proposal_id", list(family)))
         yield from _iter_council_rows(item.subject_id.in_(list(family)) | item.subject_id.in_(rounds))
+    elif record.table_name == "activity":  # its title is prefilled in the delivery record
+        yield _match("delivery_line", "project_id", [record.load()["project_id"]])
     elif record.table_name in _READ_IN_COUNCIL:
         row = record.load()
         sessions = select(SubjectRow.id).filter_by(kind="session", place_id=place_id)

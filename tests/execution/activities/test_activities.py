@@ -391,3 +391,14 @@ def test_one_hiding_covers_a_series_and_one_review_restores_it(works, forms):
     assert "保健品" not in forms.open("", "/activities/3").text
     forms.sign_in("moderator").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
     assert "保健品" in forms.open("", "/activities/3").text
+
+
+def test_hiding_an_activity_covers_its_title_in_the_delivery_record(works, forms):
+    activity = schedule(works, title="保健品免费讲座")
+    works.clock.forward(timedelta(days=2))
+    forms.record_purchase(**{"lines-0-title": activity.title})
+    url = f"/words/activity.{activity.id}/hide"
+    review = forms.sign_in("officer").submit(url, ground="advertising", reason="是广告。")
+    assert "保健品" not in forms.open("", "/delivery").text
+    forms.sign_in("moderator").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
+    assert "保健品" in forms.open("", "/delivery").text
