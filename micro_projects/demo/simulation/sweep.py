@@ -121,14 +121,16 @@ def _read_inbox(world: World) -> Counter[str]:
     """Count the marks in the notifications of the first proposal's author."""
     author = world.get_player(AUTHORS[0])
     marks = Counter[str]()
+    headings: set[str] = set()  # repeated on each page, and hiding can change the number of pages
     urls = [_INBOX]
     for url in urls:
         page = author.open(url)
-        marks.update(MARK.findall(page.text))
+        marks.update(MARK.findall(" ".join(page.root.xpath("//main//text()[not(ancestor::h2)]"))))
+        headings.update(page.root.xpath("//main//h2//text()"))
         urls.extend(
             link for link in _iter_links(page.response) if link.startswith(_INBOX) and link not in urls
         )
-    return marks
+    return marks + Counter(MARK.findall(" ".join(headings)))
 
 
 def _iter_links(response: httpx.Response) -> Iterator[str]:
