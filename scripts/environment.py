@@ -1,14 +1,12 @@
 """Create .venv from a hash-locked requirements file: ``python3 scripts/environment.py run|test|docs|dev``.
 
-A stamp keyed on the lock file, interpreter and folder skips repeated installs. Packages come from pip's configured
-index, through uv if that is installed.
+A stamp keyed on the lock file, interpreter and folder skips repeated installs. It uses uv if that is installed,
+and otherwise pip, each with its own configuration.
 """
 
 from __future__ import annotations
 
 import hashlib
-import os
-import re
 import shutil
 import subprocess
 import sys
@@ -62,7 +60,7 @@ def _install(lock: Path) -> None:
     locked = ["--no-deps", "--require-hashes", "-r", lock]
     if uv := shutil.which("uv"):
         command = [uv, "pip", "install", "--quiet", "--python", PYTHON, *locked]
-        if not subprocess.run(command, env={**_read_pip_index(), **os.environ}, check=False).returncode:
+        if not subprocess.run(command, check=False).returncode:
             return
         print("uv failed; trying pip …", flush=True)
     add_pip = [PYTHON, "-m", "ensurepip", "--default-pip"]
@@ -71,14 +69,6 @@ def _install(lock: Path) -> None:
     pip = [PYTHON, "-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-input", "--no-compile"]
     if subprocess.run([*pip, *locked], check=False).returncode:
         sys.exit(f"{lock.name} could not be installed; what pip said is above. Nothing else was changed.")
-
-
-def _read_pip_index() -> dict[str, str]:
-    """Return pip's mirror, if it has one, as a variable for uv, which does not read pip's configuration."""
-    listing = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True)
-    urls = dict(re.findall(r"^(\w+)\.index-url='(.+)'$", listing.stdout, re.MULTILINE))
-    url = os.environ.get("PIP_INDEX_URL") or urls.get("install") or urls.get("global")
-    return {"UV_INDEX_URL": url} if url else {}
 
 
 def _make_venv(interpreter: Path) -> None:

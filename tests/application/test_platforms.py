@@ -28,18 +28,17 @@ def test_windows_gets_one_line_instead_of_a_traceback(command):
     assert "WSL or the container image" in line
 
 
-def test_uv_gets_the_hashes_and_pips_mirror_and_included_locks_are_not_installed_again(tmp_path):
+def test_uv_gets_the_hashes_and_included_locks_are_not_installed_again(tmp_path):
     for folder in ("scripts", "requirements"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     uv = tmp_path / "uv"
-    uv.write_text('#!/bin/sh\necho "$UV_INDEX_URL $*" >> calls\n')
+    uv.write_text('#!/bin/sh\necho "$*" >> calls\n')
     uv.chmod(0o755)
-    (tmp_path / "pip.conf").write_text("[install]\nindex-url = file:///mirror\n")
-    environment = {"PATH": str(tmp_path), "PIP_CONFIG_FILE": "pip.conf"}
+    environment = {"PATH": str(tmp_path)}
     for lock in ("dev", "test", "run"):
         subprocess.run(
             [sys.executable, "scripts/environment.py", lock], cwd=tmp_path, env=environment, check=True
         )
     [call] = (tmp_path / "calls").read_text().splitlines()
-    assert call.startswith("file:///mirror pip install")
+    assert call.startswith("pip install")
     assert call.endswith(f"--require-hashes -r {tmp_path}/requirements/dev.txt")
