@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text, true
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -57,7 +57,7 @@ class TopUp(HasState, Base):
         """The reason, or a placeholder if it is redacted. A cut publishes it as a part of its own."""
         reason = case(
             (
-                cls.is_cut,
+                true() == cls.is_cut,
                 redact_column(cls.reason, "cycle", cls.cycle_id, "money.cut", "said", at=cls.state_since),
             ),
             else_=redact_column(
