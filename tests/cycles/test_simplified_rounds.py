@@ -13,6 +13,7 @@ from builders.resolving import verify_bundle
 from builders.simplified import TEA, Batch
 from builders.visitors import Visits
 from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.queries import phases
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -41,6 +42,8 @@ def advance_pair(batch, second, ruleset):
     tea, other = batch.review(), batch.review(second, "resident02")
     batch.close_window()
     batch.clear_notice(other, "D1")
+    if not other.simplified:
+        batch.go_to(cycle_queries.phases(batch.cycle_id)["deliberating"].starts_at)
     with begin_write() as now:
         conditions.give_opinions(batch.as_("officer"), other, other.estimate, now)
     batch.meet_conditions(tea, other)

@@ -100,7 +100,7 @@ def environment(lang: str = "zh") -> Environment:
         "csrf_token": lambda: "token",
         "page_number": lambda: "number",
         "page_shown": lambda action: "",
-        "load_record_notice": lambda *titles: None,
+        "load_record_notice": lambda *titles, finding_text: None,
         "find_page_record": lambda: None,
         "static_url": lambda path: "static/" + path,
     }
