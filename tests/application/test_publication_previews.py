@@ -20,9 +20,15 @@ LISTED = "its own page lists the parts, the ground and both offices before"
 LATER = "nothing is published yet: the notice D1 tells of it"
 BUTTON = "one fixed sentence, which the button says"
 BANK_DAY = "only the day on which the bank paid an already disclosed payment"
+HELD = "the post may be held for review, and masking a held post publishes nothing"
 LIVE = ("deliberation.council.live.views", "deliberation.council.motions.vote_views")
 """Live session actions: what they publish was already said aloud, and a preview would hold up the room."""
 UNSHOWN = {
+    "deliberation.discussion.comments.views.revise_post": HELD,
+    "deliberation.discussion.questions.views.answer_post": HELD,
+    "deliberation.viewpoints.answer_views.say": HELD,
+    "deliberation.viewpoints.arguments.views.pick": HELD,
+    "deliberation.viewpoints.arguments.views.write": HELD,
     "deliberation.council.paper_records.views.enter_record": "a dry run: the second attendee previews and publishes",
     "execution.procurement.views.open_quotations": SEALED,
     "disclosure.notices.draw_views.enter_number": SEALED,

@@ -23,8 +23,8 @@ def test_paid_in_full_is_shown_only_for_completed_contract(works: Works, pages: 
 def test_release_notification_states_net_amount(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     notifications = pages.letters("contractor1")
-    assert "第1号已拨付¥4,000.00。" in notifications
-    assert "第2号已拨付¥2,910.00，另有质保金¥90.00暂扣。" in notifications
+    assert "第1号付款申请已拨付¥4,000.00。" in notifications
+    assert "第2号付款申请已拨付¥2,910.00，另有质保金¥90.00暂扣。" in notifications
 
 
 @pytest.mark.parametrize("cause", ["bank", "mistake"])
