@@ -148,6 +148,7 @@ ACTS: dict[str, dict[str, str]] = {
     "words_review": {
         "keep": "conduct.decide",
         "hide": "conduct.decide",
+        "abridge": "conduct.abridge",
         "suspend": "conduct.hide",
         "hold": "conduct.hold",
         "rewrite": "proposal.correct deliberation.amend",

@@ -71,10 +71,12 @@ def test_project_closing_deadline_is_suspended_while_payment_is_held(
     works: SupervisionScenario, monkeypatch: pytest.MonkeyPatch, what: str, sent_back: bool
 ) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing()
+    monkeypatch.setattr(projects, "SUPERVISOR", works.seated()[0])
     if what == "settle":
-        monkeypatch.setattr(projects, "SUPERVISOR", works.seated()[0])
         works.verified(1, 2).accepted().pass_days(14)
-    works.requested("advance", 4_000)
+        works.requested("advance", 4_000)
+    else:  # only earned money is paid after a termination
+        works.verified(1).requested("milestone", 3_000, 1)
     verify_payment(works)
     finding = works.found()
     with begin_write() as now:
