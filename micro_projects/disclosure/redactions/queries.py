@@ -140,8 +140,8 @@ def list_waiting(entries: Collection[LogEntry]) -> list[Redaction | None]:
         Redaction.state == inline_literal("requested"),
         Redaction.index.in_([entry.index for entry in entries]),
     )
-    requests = {(row.log_id, row.index): row for row in db.session.scalars(query)}
-    return [requests.get((entry.log_id, entry.index)) for entry in entries]
+    by_entry = {(row.log_id, row.index): row for row in db.session.scalars(query)}
+    return [by_entry.get((entry.log_id, entry.index)) for entry in entries]
 
 
 def list_requested(cause: str) -> Sequence[Redaction]:
