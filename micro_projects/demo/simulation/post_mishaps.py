@@ -50,7 +50,10 @@ def hide_post(post: MarkedPost, world: World) -> None:
 
 
 def _plan_review(world: World, post: MarkedPost) -> None:
-    world.opinions["review.decide", post.review] = {"outcome": "keep" if post.fate == "restored" else "hide"}
+    world.opinions["review.decide", post.review] = {
+        "outcome": "keep" if post.fate == "restored" else "hide",
+        "reason": "已对照发言规则复核。",
+    }
     world.opinions["review.abridge", post.review] = {
         "passages": _FINDING if post.fate == "restored" else post.mark
     }
