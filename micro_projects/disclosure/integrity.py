@@ -9,7 +9,7 @@ from itertools import zip_longest
 from typing import Any
 
 from sqlalchemy import ColumnElement, and_, exists, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, defer
 
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.db.query_cache import get_alias
@@ -156,7 +156,8 @@ def _has_vote_since_notice(kind: str, act: str) -> ColumnElement[bool]:
 def log_findings(session: Session | None = None) -> Iterator[Finding]:
     """Yield a finding for each inconsistency between a log's entries, Merkle tree and content.
 
-    Entries are read in batches, because a district's log can hold a million.
+    Entries are read in batches, because a district's log can hold a million. Masked copies are not read:
+    a backup is checked before it is migrated, and may lack their table.
     """
     session = session or db.session()
     for log in session.scalars(select(Log).order_by(Log.id)).all():
@@ -183,6 +184,7 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
 def _iter_entry_batches(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
     """Yield all entries of a log in index order, in batches of `AT_ONCE`."""
     query = select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index).limit(AT_ONCE)
+    query = query.options(defer(LogEntry.shown_instead))
     after = -1
     while entries := session.scalars(query.where(LogEntry.index > after)).all():
         yield entries
@@ -217,7 +219,7 @@ def _load_content_parts(session: Session, log: Log, first: int, last: int) -> Pa
     """
     parts: Parts = defaultdict(dict)
     within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
-    for part in session.scalars(select(ContentPart).where(*within)):
+    for part in session.scalars(select(ContentPart).where(*within).options(defer(ContentPart.shown_instead))):
         parts[part.index][part.name] = part
     return parts
 
