@@ -320,7 +320,7 @@ def _describe_after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
             )
         }
     if proposal.state == "on_ballot" and (until := review_until(round_, context.now())):
-        return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
+        return {"now": _("上一轮作废。%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
         return {}
     if never_rewritten([proposal.id]):

@@ -75,14 +75,23 @@ def render_slips(place: Place, text: str, url: str, labels: list[str], dated: da
     """Render a PDF that repeats a text and the QR code of `url` for each addressee in `labels`."""
     base = current_app.extensions["settings"].base_url
     with force_chinese():
+        address = place.address or place.name
+        ask = (
+            _(
+                "如需办理或咨询，请到社区服务窗口：%(address)s，电话%(phone)s",
+                address=address,
+                phone=place.phone,
+            )
+            if place.phone
+            else _("如需办理或咨询，请到社区服务窗口：%(address)s", address=address)
+        )
         data = {
             **documents.frame(_("社区通知"), place.name, ""),
             "said": text,
             "square": draw_qr_code(f"{base}{url}"),
             "square_alt": _("相关事项页面的二维码"),
             "scan": _("可请家人扫码查看"),
-            "ask": _("如需办理或咨询，请到社区服务窗口：%(address)s", address=place.address or place.name)
-            + (_("，电话%(phone)s", phone=place.phone) if place.phone else ""),
+            "ask": ask,
             "slips": labels,
         }
     with acquire_slot():

@@ -163,9 +163,11 @@ def describe_track_record(record: PerformanceRecord) -> str:
     """Return a short translated summary of a contractor's performance record."""
     if not record.contracts:
         return str(_("首次承接"))
-    summary = str(_("承接过%(n)d个项目", n=record.contracts))
-    if record.on_time is not None:
-        summary = str(_("承接过%(n)d个项目，按时完成率%(share)d%%", n=record.contracts, share=record.on_time))
-    return (
-        summary + str(_("，其中%(n)d个中途更换承接单位", n=record.replaced)) if record.replaced else summary
-    )
+    facts = {"n": record.contracts, "share": record.on_time, "replaced": record.replaced}
+    if record.on_time is None:
+        if record.replaced:
+            return str(_("承接过%(n)d个项目，其中%(replaced)d个中途更换承接单位", **facts))
+        return str(_("承接过%(n)d个项目", **facts))
+    if record.replaced:
+        return str(_("承接过%(n)d个项目，按时完成率%(share)d%%，其中%(replaced)d个中途更换承接单位", **facts))
+    return str(_("承接过%(n)d个项目，按时完成率%(share)d%%", **facts))

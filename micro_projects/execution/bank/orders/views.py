@@ -136,8 +136,9 @@ def _format_payment_label(payment: UnorderedPayment) -> str:
     )
     if payment.is_refund:
         label = _("%(amount)s，退给%(firm)s（尾号%(tail)s），%(title)s的剩余出资", **facts)
-    change_note = _("。账户变更尚未核实，仍付至原账户") if payment.changing else ""
-    return f"{label}{change_note}"
+    if payment.changing:
+        label = _("%(payment)s。账户变更尚未核实，仍付至原账户", payment=label)
+    return str(label)
 
 
 @bp.get("/c/<place>/bank/orders/<int:number>")

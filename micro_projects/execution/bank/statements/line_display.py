@@ -61,7 +61,9 @@ def choice(one: Movement, line: MatchableLine) -> str:
     """Return the label for a candidate ledger movement, with a warning if the line's counterparty is not the payee."""
     label = movement(one)
     payee_differs = bool(one.code) and not one.parts and line.names and not line.names & one.names
-    return label + str(_("。注意：对方户名和账号均与收款人不符")) if payee_differs else label
+    if payee_differs:
+        return str(_("%(entry)s。注意：对方户名和账号均与收款人不符", entry=label))
+    return label
 
 
 def came_back(one: PaidRefund) -> str:
