@@ -239,7 +239,7 @@ def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
     for round_, booths in queries.open_rounds(place.id, now).items():
         voter = next(iter(code_queries.voters(round_.id, code=resident.entry.code)), None)
         if voter is None:
-            empty_text = _("该居民不在本轮投票名册中。投票资格以本轮投票冻结时的名册为准。")
+            empty_text = _("该居民不在本轮投票名册中。投票资格以本轮名册确定时的登记情况为准。")
         elif voter.channel == "paper":
             empty_text = _("该居民已提交纸质选票。")
         else:
@@ -285,7 +285,7 @@ def _build_account_groups(place: Place, resident: Hit, now: datetime) -> list[Gr
         explanation = _("该居民为任职人员，请联系管理员办理。")
         return [Group(_("账号和名册"), [correction]), Group(_("开通账号、重设密码"), [], explanation)]
     slip = url_for("people.print_slip", place=place.code, token=resident.token)
-    label = _("忘记密码：打印一张新的激活单") if resident.login else _("开通账号：打印激活单")
+    label = _("忘记密码：重新打印激活单") if resident.login else _("开通账号：打印激活单")
     options = [ServiceOption(label, slip, fields={"seen": "1"}, file=True)]
     if activation_queries.reached_by([resident.entry.person_id]):
         url = url_for("people.send_code", place=place.code, token=resident.token)

@@ -62,7 +62,7 @@ class ScreeningRow(ConditionRow):
     merge_into = SelectField(_l("建议并入（须提案人同意）"), [Optional()], choices=[])
     kind = SelectField(_l("类别"), [Optional()], choices=build_choices(KINDS, N_("请选择")))
     estimate = EstimateField(_l("估算"), [Optional()])
-    price = EstimateField(_l("核定价格（不填按估算）"), [Optional()])
+    price = EstimateField(_l("核定价格（留空则采用估算金额）"), [Optional()])
     feasible = SelectField(
         _l("是否可行"), choices=build_choices({"yes": N_("可行"), "no": N_("不可行")}), default="yes"
     )

@@ -27,7 +27,7 @@ AND = N_("%(one)s”“%(other)s")
 LAST = N_("%(place)s自%(day)s起将没有管理员，届时无法授予角色：请提前登记续任或接任的管理员")
 NONE_LEFT = N_("%(place)s目前没有管理员：请联系运维人员按运维手册登记")
 SPEAKER = N_(
-    "承接单位经办人%(name)s在%(place)s的任期将满，自%(day)s起无法代表单位办理业务：如需继续担任，请登记续任"
+    "承接单位经办人%(name)s在%(place)s的任期即将届满，自%(day)s起无法代表单位办理业务：如需继续担任，请登记续任"
 )
 TOLD = ("admin", "officer", "district")
 

@@ -142,7 +142,7 @@ def plan_post(place: str) -> ResponseReturnValue:
     ):
         form.proposing_to.errors = [
             _(
-                "因须先开会表决并公示规则，最早%(day)s才能开始征集。请将征集截止日期改到该日之后。",
+                "因须先开会表决并公示规则，提案征集最早于%(day)s开始。请将征集截止日期调整至该日之后。",
                 day=earliest.isoformat(),
             )
         ]

@@ -30,7 +30,7 @@ BY_PHASE = {
     "voting": N_("商议公开期满，您的提案已列入选票，居民正在投票。"),
     "counted": N_("您的提案已结束投票，结果待议事会确认。"),
     "result_notice": N_("您的提案经表决入选，现已列入第三次公开（决议公开）。"),
-    "decided": N_("您的提案已通过街道审定，资金已预留。提案人须回避，监督员由其他居民担任。"),
+    "decided": N_("您的提案已通过街道审定，资金已预留。您作为提案人须回避，监督员由其他居民担任。"),
     "building": N_("监督员和承接单位均已选定，您的项目已开始实施。"),
     "in_use": N_("您的项目通过了验收，投入使用一段时间后将邀请居民评价。"),
     "evaluating": N_("监督员已到现场巡查，您的项目已完工并完成验收和决算，现请居民评价。"),
@@ -41,14 +41,14 @@ _SIMPLIFIED = {
     "council_notice": N_("召集人已汇总大家的意见，正在进行第二次公开。接下来由议事会表决。"),
     "counted": N_("议事会通过了您的提案，结果即将公示。"),
     "result_notice": N_("议事会通过了您的提案，正在进行第三次公开。"),
-    "building": N_("监督员已经选定，社区正在办理您的项目。"),
+    "building": N_("监督员已选定，社区正在实施您的项目。"),
 }
 _DELIVERED = {
     "service": N_("您提议的活动已举办，费用已核对，现请居民评价。"),
     "goods": N_("您提议购置的物品已到位，费用已核对，现请居民评价。"),
 }
 BY_STATE = {
-    "draft": N_("您的提案还是草稿，提交以后才会办理。"),
+    "draft": N_("您的提案仍为草稿，提交后方可办理。"),
     "pooled": N_("您的提案已存入项目库，等待下一批次。进入下一阶段时，社区将启动新批次。"),
     "screened_out": N_("您的提案未通过初审，理由详见提案页。"),
     "withdrawn": N_("您已撤回该提案，其他提案照常办理。"),
@@ -106,9 +106,11 @@ def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime)
         yield N_("查看公示或提出异议"), position.url
     if phase == "talking":
         yield N_("向工作人员提问"), f"/proposals/{followed.code}/discussion"
-    if label := {"council": N_("旁听议事会"), "voting": N_("我要投票"), "evaluating": N_("评价这个项目")}.get(
-        phase
-    ):
+    if label := {
+        "council": N_("旁听议事会会议"),
+        "voting": N_("我要投票"),
+        "evaluating": N_("评价这个项目"),
+    }.get(phase):
         yield label, position.url
     yield from _offer_neighbours(proposal, position, now)
     if phase == "building" and (supervised := oversight_queries.supervised_by(proposal.author_id)):

@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused
 NOT_MONEY = Refusal(
     "not_money",
     N_("“%(typed)s”不是有效金额。"),
-    N_("请填写像 12000、12,000.50 或 1.2万 这样的金额（元），最多两位小数。"),
+    N_("请填写金额（元），最多保留两位小数，例如 12000、12,000.50 或 1.2万。"),
     422,
 )
 # Twelve digits of yuan stay far below BIGINT and 2^53 fen, however they are grouped.

@@ -40,8 +40,8 @@ NOT_NEWEST = Refusal(
 )
 NEWER_RELEASE = Refusal(
     "newer_release",
-    N_("当前数据库已被较新版本的程序使用过，本版本无法完整迁移其数据，操作未执行。"),
-    N_("请安装该版本后再迁移。"),
+    N_("当前数据库曾由较新版本的程序使用，本版本无法完整迁移其数据，未执行迁移。"),
+    N_("请先安装较新版本的程序，再执行迁移。"),
 )
 NOT_THERE = Refusal(
     "not_there",

@@ -57,7 +57,7 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
         buttons.append(LargeButton(_("注册"), hint, link("people.register")))
     elif who.unread:
         buttons.append(
-            LargeButton(_("查看消息"), _("%(n)d 件事有新消息", n=who.unread), link("letters.inbox"))
+            LargeButton(_("查看消息"), _("%(n)d 个事项有新消息", n=who.unread), link("letters.inbox"))
         )
     if place and (tel_url := build_tel_url(place.phone)):
         buttons.append(LargeButton(_("给社区打电话"), place.phone, tel_url))

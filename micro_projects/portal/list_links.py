@@ -54,7 +54,7 @@ def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence
             [
                 (_("全部提案"), "proposals.listing", cycle_args),
                 (_("项目库"), "proposals.pool", place_args),
-                (_("列入投票尚缺的条件"), "proposals.cycle_conditions", cycle_args),
+                (_("列入投票前须补齐的条件"), "proposals.cycle_conditions", cycle_args),
             ],
         ),
         (

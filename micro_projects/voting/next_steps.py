@@ -97,7 +97,7 @@ def _iter_round_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
                 row.record,
                 {"district"},
                 "round.finish_review",
-                N_("本轮已作废，能否重新表决取决于区里的复议，请办结复议"),
+                N_("本轮已作废，能否重新表决取决于区里的复议结果，请办结复议"),
                 due=until,
                 optional=True,
             )
@@ -139,7 +139,7 @@ def _find_wait(
         return N_("等待表决结果") if has_round else N_("上一轮已作废，等待重新表决"), None
     notice = scope.load_once(load_deliberation_notices).get(row.proposal.id)
     if notice is None or row.is_objected:
-        return OBJECTED if notice else N_("待会议纪要签署后进行商议公开"), None
+        return OBJECTED if notice else N_("待会议纪要签署后公开商议情况"), None
     if notice.gate_confirmed_at and scope.now < notice.gate_confirmed_at:
         return N_("等待商议公开生效"), notice.gate_confirmed_at
     if has_round:

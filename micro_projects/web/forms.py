@@ -89,7 +89,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
                 not field.errors and field.short_name not in self.OPEN_ENDED and _is_too_far_ahead(field.data)
             ):
                 max_years = YEARS_AHEAD[type(field.data)]
-                field.errors = [_l("请核对年份，日期不得超出未来%(years)d年。", years=max_years)]
+                field.errors = [_l("请核对年份，日期不得晚于%(years)d年后。", years=max_years)]
                 is_valid = False
         return is_valid
 
@@ -204,7 +204,7 @@ class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
         if field.process_errors and any(isinstance(raw, str) and raw.strip() for raw in field.raw_data):
             raise StopValidation
         if isinstance(field.data, int | Decimal | Money) and field.data is not False and not field.data:
-            raise StopValidation(_l("须大于零。"))
+            raise StopValidation(_l("请填写大于零的数字。"))
         super().__call__(form, field)
 
 
@@ -269,7 +269,7 @@ class MoneyField(Field):  # type: ignore[misc]  # the library has no types
             self.data = Money.parse(valuelist[0])
         except Refused as refused:
             raise ValueError(
-                self.gettext("请填写像 12000、12,000.50 或 1.2万 这样的金额（元），最多两位小数。")
+                self.gettext("请填写金额（元），最多保留两位小数，例如 12000、12,000.50 或 1.2万。")
             ) from refused
 
 

@@ -323,7 +323,7 @@ def test_a_slip_for_somebody_in_office_is_offered_to_the_administrator_alone(cli
     seen = client.get(page).text
     assert ("激活单" in seen, "请联系管理员" in seen, "更正信息" in seen) == (False, True, True)
     sign_in(client, "admin")
-    assert "印一张新的激活单" in client.get(page).text
+    assert "印激活单" in client.get(page).text
 
 
 def test_counter_lists_every_proposal_seeking_supporters(client, story):

@@ -54,7 +54,7 @@ def test_paper_and_voting_code_channels_prefill_voter(client, voting):
     ballot = client.get("/vote/ballot").get_data(as_text=True)
     assert people_queries.names([entry.person_id])[entry.person_id] in ballot
     wrong = client.post(COUNTER, data={"q": base32.generate_code(18)})
-    assert "您输入的码不存在" in wrong.get_data(as_text=True)
+    assert "您输入的激活码不存在" in wrong.get_data(as_text=True)
 
 
 @pytest.mark.parametrize("channels", ["web", "web booth"])

@@ -50,7 +50,7 @@ def test_proposal_is_reported_hidden_appealed_and_restored(inside, clock, founde
     page.get_by_label("辱骂、攻击他人").check()
     page.fill("[name=text]", "标题在骂邻居。")
     page.get_by_role("button", name="提交举报").click()
-    page.get_by_text("已经收到您的举报").wait_for()
+    page.get_by_text("已收到您的举报").wait_for()
 
     open_as(page, "moderator", url)
     page.get_by_role("link", name="举报不当内容").click()

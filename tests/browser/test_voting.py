@@ -125,7 +125,7 @@ def test_budgeted_ballot_counts_once_on_double_click_and_is_refused_after_close(
         story.clock.move_to(story.round.closes_at)
         assert queries.turnout(story.round.id) == {"web": 1}
     other.get_by_role("button", name="确认投票").click()
-    other.get_by_text("投票已截止，本张选票未计入").wait_for()
+    other.get_by_text("投票已截止，这张选票未被计入").wait_for()
 
 
 def test_large_print_ballot_shows_one_project_at_a_time(

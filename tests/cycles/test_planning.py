@@ -118,7 +118,7 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
 @pytest.mark.parametrize(
     ("changed", "said"),
     [
-        ({"pool": "很多"}, "请填写像 12000"),
+        ({"pool": "很多"}, "请填写金额（元），最多保留两位小数，例如 12000"),
         ({"pool": "0"}, "取值须在¥1.00至"),
         ({"cap_works": "3,000,000"}, "不得超过居民投票可用的¥1,800,000.00"),
         ({"days_d1": "0"}, "取值须在1 个工作日至30 个工作日之间。期限过短则居民来不及查看"),
@@ -127,7 +127,7 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
         ({"channels": ["booth", "letter_code"]}, "网上和纸质须至少选择一种"),
         ({"channels": []}, "请填写此项"),
         ({"channels": ["paper"]}, "仅使用纸质选票时没有加密选票"),
-        ({"overshoot": "8"}, "因此不得高于应急预备金"),
+        ({"overshoot": "8"}, "因此其金额不得高于应急预备金"),
         ({"add_step": "0.01"}, "取值须在¥0.10至¥1,000.00"),
         ({"entering_days": "9"}, "取值须在1 个工作日至3 个工作日之间。时间越长，选票越难保管"),
         ({"variation_reserve": "60"}, "取值须在0%至50%"),
@@ -136,7 +136,7 @@ def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
         ({"retention": "50"}, "取值须在0%至10%之间。比例过高"),
         ({"majority": "1/0"}, "请填写 0 至 100 之间的数"),
         ({"quorum": ""}, "请填写此项"),
-        ({"min_score_floor": "0"}, "如低于一票，零票项目也会入选"),
+        ({"min_score_floor": "0"}, "如设为零票，未得票的项目也会入选"),
         ({"penalty": "0.5", "penalty_most": "0.1"}, "不得大于“逾期违约金上限”"),
         ({"convene_days": "30"}, "“会议提前通知天数”所需时间，议事会来不及开会"),
         ({"evaluation_least": "90"}, "不得大于“受益居民评价抽样人数”"),
@@ -305,4 +305,4 @@ def test_proposing_cannot_end_before_the_rules_can_take_effect(client, founded):
     page = client.post(
         NEW, data={**TYPED, "proposing_from": "2026-03-03", "proposing_to": "2026-03-12", "preview": "1"}
     )
-    assert (page.status_code, "最早2026-03-13才能开始征集" in page.text) == (422, True)
+    assert (page.status_code, "最早于2026-03-13开始" in page.text) == (422, True)

@@ -37,7 +37,7 @@ def story(inside, clock, founded):
 def test_repeated_batch_takes_proposals_at_once_and_verifies(story, tmp_path):
     story.begin(RULES).pass_days(30)
     pooled, visits = propose(story), Visits(story.app, story.clock)
-    assert "无需再次表决、张贴和等待" in visits.sees("worker1", "/c/FT-LH/2026/batches/new")
+    assert "无需再次表决和张贴，也无需等待" in visits.sees("worker1", "/c/FT-LH/2026/batches/new")
     second = open_batch(story)
     assert propose(second, OTHER, "resident02").code == "FT-LH-2026B2-001"
     assert "提案征集中" in visits.sees("", "/c/FT-LH/2026B2")

@@ -111,7 +111,7 @@ class TestInACommunity:
         assert lasts(latest_notice(small, "D1"), 3)
         assert lasts(latest_notice(large, "D1"), 5)
         assert opinion_queries.get_current_opinions(large).assessed is None
-        assert "仅适用其中的征集日期" in client.get("/c/FT-LH/2026").text
+        assert "仅提案征集日期适用于简易程序项目" in client.get("/c/FT-LH/2026").text
         assert "超过简易程序限额¥20,000，按一般程序办理" in client.get(f"/proposals/{large.code}").text
         assert "超过简易程序限额" not in client.get(f"/proposals/{small.code}").text
         assert [motion.due.code for motion in due_motions(small.place_id, batch.now)] == [small.code]

@@ -63,7 +63,7 @@ def test_resident_keeps_the_destination_and_the_identity(app: Flask, visitor: Vi
     assert visitor.get(url).path == "/sign-in"
     assert visitor.submit(url, "/demo/enter", demo_role="resident").path == url
     draft = f"/proposals/{propose(visitor, url, '修鱼池', 'save')}/edit"
-    assert "还是草稿" in visitor.get("/demo").text
+    assert "仍为草稿" in visitor.get("/demo").text
 
     assert visitor.submit("/c/FT-GY", "/demo/enter", demo_role="resident").path == "/c/FT-GY"
     assert "修鱼池" in visitor.get(draft).html

@@ -137,7 +137,7 @@ def test_ledger_questions_are_answered_in_browser_and_totals_compared(client):
     )
     answers = {"第3、4行": "一个项目的几笔付款", "C5": "3000元", "D6": "2"}
     preview = submit(client, asked, "按此设置重新读取", answers)
-    for text in ("¥73,000.00", "和合计一致", "和合计相差¥2,000.00", "¥75,000.00", "莲花社区 2024"):
+    for text in ("¥73,000.00", "与合计一致", "与合计相差¥2,000.00", "¥75,000.00", "莲花社区 2024"):
         assert text in preview.text
     assert "added=3" in submit(client, preview, "导入并公开").location
 

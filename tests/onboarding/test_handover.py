@@ -197,7 +197,7 @@ def test_known_people_keep_their_accounts_and_never_hold_clashing_duties(council
 
     members = ["陈一", "王工", "郑居民 5栋202", "褚办 13800000009 8栋101"]
     for names, duties, message in (
-        ([*OLD, "郑居民"], {}, "有多人姓名均为“郑居民”"),
+        ([*OLD, "郑居民"], {}, "有多人名为“郑居民”"),
         ([*OLD, "王工"], {}, "出现了两次"),
         (members, {"finance": "王工"}, "不能同时担任"),
         (members, {"held_on": "2026-04-01"}, "选举日期或任期有误"),

@@ -161,7 +161,7 @@ class TestPages:
     def test_a_district_is_founded_in_the_browser(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
         page = self.bring(client, office_workbook())
-        assert "将要建立青禾区" in page
+        assert "即将建立青禾区" in page
         assert "“社工”按“社区工作者”登记" in page
         sent = {"token": self.token(page), "login": "admin", "password": "短"}
         assert client.post("/start/found", data=sent).status_code == 422
@@ -191,7 +191,7 @@ class TestPages:
         page = self.bring(client, workbook({"辖区": PLACES, "工作人员": rows, "议事会成员": council()}))
         assert "未填写任期" in page
         again = client.post("/start/check", data={"token": self.token(page), "term": "2026.1.1-2028.12.31"})
-        assert "将要建立" in again.get_data(as_text=True)
+        assert "即将建立" in again.get_data(as_text=True)
 
     def test_without_an_administrator_no_password_is_asked_for(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
@@ -232,7 +232,7 @@ class TestPages:
         assert '<input type="hidden" name="heading" value="干什么">' in page
         fields = {"token": self.token(page), "heading": "干什么", "column": "role"}
         page = client.post("/start/check", data=fields).get_data(as_text=True)
-        assert "将要建立青禾区" in page
+        assert "即将建立青禾区" in page
         assert "“社工”按“社区工作者”登记" in page
         fields |= {"login": "admin", "password": self.PASSWORD}
         assert client.post("/start/found", data=fields).headers["Location"] == "/desk"
@@ -242,7 +242,7 @@ class TestPages:
         assert "请选择表格文件" in client.post("/start/check", data={"pasted": ""}).get_data(as_text=True)
         rows = "\n".join("\t".join(map(str, row)) for row in staff([("管理员", "青禾区")]))
         page = client.post("/start/check", data={"pasted": rows}).get_data(as_text=True)
-        assert "将要建立青禾区" in page
+        assert "即将建立青禾区" in page
         sent = {"token": self.token(page), "login": "admin", "password": self.PASSWORD}
         assert client.post("/start/found", data=sent).headers["Location"] == "/desk"
 

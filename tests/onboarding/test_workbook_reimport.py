@@ -132,7 +132,7 @@ def test_import_refuses_seat_with_announced_by_election(inside, clock, founded):
     import_council_member(visits, "第30席", "2026.1.1-2026.3.5")
     visits.days(10)
     announce(Council(inside, clock, founded), 30, "resident05")
-    assert "该席位的补选已公告" in import_council_member(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
+    assert "该席位已发布补选公告" in import_council_member(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
 
 
 @pytest.mark.parametrize("other", ["2026.1.1-2029.12.31", "2027.1.1-2027.12.31"])

@@ -211,7 +211,7 @@ def test_pages_between_batches_count_the_pool_and_do_not_restart_the_year(batch,
     batch.begin().close_window()
     code = batches.propose(batch).code
     listing = visits.sees("", f"{BATCH}/proposals")
-    assert "项目库里有1件提案" in listing
+    assert "项目库中有1件提案" in listing
     assert "暂无提案" not in listing
     assert "在项目库" in read_rows(visits, "moderator")[code]
     batches.open_batch(batch)

@@ -41,7 +41,7 @@ def some_items(app, clock, monkeypatch):
             {},
             now - timedelta(days=1),
             {"amount": Money.yuan(5)},
-            ("还差一步",),
+            ("最后一步",),
         ),
         TaskItem("没有页面的事", "nowhere.page", {}),
     ]
@@ -56,7 +56,7 @@ def test_tasks_are_sorted_by_deadline_and_show_blockers(client, founded, some_it
     assert order == sorted(order)
     assert "有 1 件已逾期" in page
     assert "今天截止" in page
-    assert "还差一步" in page
+    assert "最后一步" in page
     assert "没有页面的事" not in page
 
 

@@ -31,7 +31,7 @@ def finance(inside, founded, clock, monkeypatch):
     remedy = Remedy("另请一人", Link("front.help_page"), roles, people)
     steps = [
         late,
-        replace(late, name="blocked", blocked=("还差一步",)),
+        replace(late, name="blocked", blocked=("最后一步",)),
         replace(late, name="stuck", people=frozenset(), remedy=remedy),
         replace(late, name="theirs", people=frozenset({0}), remedy=remedy),
     ]
@@ -52,7 +52,7 @@ def test_task_names_its_purpose_title_and_community(inside, finance, clock):
     page = Visits(inside, clock).sees("finance", "/desk")
     assert "拨付 · 修台阶" in page
     assert f"{place_queries.place('FT-LH').name} · " in page
-    assert "“拨付”应由财务办理，目前暂无可办理的人员。" in page
+    assert "“拨付”应由财务办理，但目前无人可办理。" in page
 
 
 def test_released_desk_call_lists_steps(finance, clock):

@@ -82,7 +82,7 @@ def test_council_is_shown_deadline_for_requesting_district_review(story, client)
     sign_in(client, "moderator")
     form = client.get(line["url"]).text
     assert f"<strong>须在{until}前表决" in form
-    assert f"须在{until}前表决，请将会议安排在此之前" in form
+    assert f"须在{until}前表决，请在此之前" in form
     for at, state in (
         (line["deadline"] + AHEAD - timedelta(seconds=1), "refused"),
         (line["deadline"] + AHEAD, "refused_finally"),

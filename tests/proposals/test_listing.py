@@ -55,6 +55,6 @@ def test_cancelled_urgent_order_is_listed_as_neither_received_nor_withdrawn(insi
     order = queries.by_id(neighbourhood.read(report).proposal_id)
     visits.decides(visits.takes_up(visits.objects("resident02", latest_notice(order, "E8"), order.code)))
     page = visits.sees("", "/c/FT-LH/2026/proposals")
-    assert "一共收到 0 件提案" in page
+    assert "共收到 0 件提案" in page
     assert "异议成立，应急立项作废" in page
     assert "已撤回" not in page

@@ -32,7 +32,7 @@ def test_resident_reviews_casts_and_replaces_ballot_on_web(
     assert client.get(f"/rounds/{code}/vote").status_code == 302
     sign_in("resident01")
     assert "请您投票" in page(client, f"/rounds/{code}")
-    assert "您可以选 3 项" in page(client, f"/rounds/{code}/vote")
+    assert "最多可选 3 项" in page(client, f"/rounds/{code}/vote")
     review = client.post(f"/rounds/{code}/vote", data={"choices": [a, b]})
     assert review.status_code == 200
     assert "请核对" in review.get_data(as_text=True)
@@ -75,7 +75,7 @@ def test_empty_invalid_and_late_ballots_are_refused_with_choices_kept(
     voting.clock.move_to(voting.round.closes_at)
     late = client.post(f"/rounds/{code}/ballot", data={"choices": [voting.codes[0]]})
     assert late.status_code == 409
-    assert "投票已截止，本张选票未计入" in late.get_data(as_text=True)
+    assert "投票已截止，这张选票未被计入" in late.get_data(as_text=True)
     assert not queries.turnout(voting.round.id)
 
 

@@ -88,11 +88,11 @@ def test_sampled_household_is_asked_as_a_household_and_answers_once(story: Votin
     assert "1人" not in figures + auditor.get(drawn).text
     assert "请询问是否有家庭成员投过票" in auditor.get(drawn).text
     assert "是本人或家人投的" in auditor.get(drawn).text
-    assert "请分别询问双方" not in auditor.get(drawn).text
+    assert "请分别询问这两户" not in auditor.get(drawn).text
     home = papers.entry_of(story, "resident02").household
     with begin_write():
         papers.entry_of(story, "resident01").household = "9栋909"
-    assert f"现户号已不同（{home}）" in auditor.get(drawn).text
+    assert f"现户号已变更（{home}）" in auditor.get(drawn).text
     voter = as_("resident01")
     page = voter.submit("/letters", "/open")
     assert "是您或家人投的吗" in page.text
@@ -124,7 +124,7 @@ def test_repeated_abandon_spoil_and_undo_submissions_take_effect_once(voting: Vo
     wrong = worker.tries(stacks.path, "/spoiled", stub=stub, serial="12")
     assert wrong.form("/spoiled").values["stub"] == stub
     for _press in range(2):
-        assert "已登记写坏" in worker.send(stacks, "/spoiled", stub=stub, serial=serials[3]).text
+        assert "已登记为写坏" in worker.send(stacks, "/spoiled", stub=stub, serial=serials[3]).text
     assert count_audit_entries("paper.spoil") == 1
 
     voting.cast_many([[voting.codes[0]]] * 16, first=4)

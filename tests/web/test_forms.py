@@ -69,7 +69,7 @@ def test_year_check_allows_long_terms_but_not_distant_start(app: Flask) -> None:
         form = GiveRole()
         form.role.choices = []
         form.validate()
-        assert (form.from_on.errors, form.until_on.errors) == (["请核对年份，日期不得超出未来6年。"], [])
+        assert (form.from_on.errors, form.until_on.errors) == (["请核对年份，日期不得晚于6年。"], [])
 
 
 @pytest.mark.parametrize(
@@ -148,8 +148,8 @@ class RequiredFieldsForm(Form):
         ("sum", "一万六", "金额"),
         ("sum", "-5", "金额"),
         ("sum", "1.234", "两位小数"),
-        ("sum", "0", "须大于零"),
-        ("days", "0", "须大于零"),
+        ("sum", "0", "请填写大于零的数字"),
+        ("days", "0", "请填写大于零的数字"),
         ("days", "三十", "整数"),
         ("on", "2026-02-30", "日期"),
     ],

@@ -38,7 +38,7 @@ SENT_ALREADY = Refusal(
 TOO_BIG = Refusal(
     "file_too_big",
     N_("文件过大，未能保存。"),
-    N_("照片不得超过 30 MB，其他文件不得超过 12 MB。手机照片可选择“较小尺寸”后重新上传。"),
+    N_("照片不得超过 30 MB，其他文件不得超过 12 MB。如使用手机上传，请选择“较小尺寸”后重试。"),
     413,
 )
 TOO_MANY_PIXELS = Refusal(

@@ -28,6 +28,6 @@ class PreferencesForm(Form):
     wecom = StringField(
         _l("企业微信账号"),
         [Optional(), at_most(64), Regexp(r"\w[\w.@-]*$", message=_l("账号只能包含字母、数字、点和连字符。"))],
-        description=_l("企业微信通知仅限本单位成员，普通居民收不到。"),
+        description=_l("企业微信通知仅限本单位成员，其他居民无法接收。"),
     )
     least = RadioField(_l("通知范围"), [Optional()], coerce=int)

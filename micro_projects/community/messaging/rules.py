@@ -67,7 +67,7 @@ SLIPS = 200
 
 PRINTED_ALREADY = Refusal(
     "notice_slips_printed",
-    N_("这些通知条此前已打印，本次不再重复打印。"),
+    N_("这些通知条此前已打印，本次不再打印。"),
     N_("请刷新页面。如需补打，请在“打印记录”中重新打印。"),
 )
 NO_SUCH_OCCASION = Refusal(

@@ -28,7 +28,7 @@ _LONGEST_ROLL = 200
 
 AMBIGUOUS_NAME = Refusal(
     "ambiguous_name",
-    N_("有多人姓名均为“%(name)s”。"),
+    N_("有多人名为“%(name)s”。"),
     N_("请在姓名后加注手机号或房号，以空格分隔。"),
     422,
 )

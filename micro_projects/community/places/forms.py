@@ -18,7 +18,7 @@ class ImportMap(Form):
     file = FileField(
         _l("地图文件"),
         [FileRequired(_l("请选择地图文件。"))],
-        description=_l("GeoJSON 格式，不超过 200 kB。如提交出错，需重新选择文件。"),
+        description=_l("GeoJSON 格式，不超过 200 kB。如提交失败，需重新选择文件。"),
         render_kw={"accept": ".geojson,.json,application/geo+json"},
     )
     submit = SubmitField(_l("预览地图"))

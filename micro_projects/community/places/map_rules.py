@@ -76,8 +76,8 @@ OFF_EARTH = _build_refusal(
     "off_earth", N_("第 %(n)s 个要素的经纬度超出范围：应为经度在前（±180 以内）、纬度在后（±90 以内）。")
 )
 TOO_MANY = _build_refusal("too_many", N_("文件中的坐标点超过 20000 个。"), TOO_LARGE.next)
-SHORT_LINE = _build_refusal("short_line", N_("第 %(n)s 个要素为线，至少要有两个坐标点。"))
-OPEN_RING = _build_refusal("open_ring", N_("第 %(n)s 个要素的边界至少要有三个不同的点。"))
+SHORT_LINE = _build_refusal("short_line", N_("第 %(n)s 个要素为线，须至少包含两个坐标点。"))
+OPEN_RING = _build_refusal("open_ring", N_("第 %(n)s 个要素的边界须至少包含三个不同的点。"))
 FLAT_RING = _build_refusal("flat_ring", N_("第 %(n)s 个要素的边界未围成有效区域。"))
 NO_GRIDS = _build_refusal("no_grids", N_("文件中没有网格，地图须至少包含一个网格。"))
 TOO_WIDE = _build_refusal(

@@ -164,7 +164,7 @@ def check(place: Place, data: bytes, now: datetime) -> ParsedRoll:
 ROLL_COLUMNS = ROLL.headings
 ROLL_NEEDED = ROLL.needed
 
-_HERE = N_("此人已在本社区名册上。")
+_HERE = N_("此人已在本社区名册中。")
 
 _ELSEWHERE = N_("此人已列入%(place)s名册，每人只能列入一个社区的名册。")
 

@@ -50,11 +50,11 @@ def one_of(words: Mapping[str, str], none: Any) -> list[SelectChoice]:
 # From proposals.proposal.notifications
 
 APPEALED_BEFORE = N_(
-    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+    "您对提案《%(title)s》初审结果的申诉已收到，议事会应在%(until)s前作出决定，会前将通知您到场说明。"
 )
 """Former wording, retained so that stored notifications can still be translated."""
 
-CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+CARRIED_BEFORE = N_("“%(title)s”已应急立项，由您经办。公示一天后开工，请提前做好准备。")
 """Former wording, retained so that stored notifications can still be translated."""
 
 

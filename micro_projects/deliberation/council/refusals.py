@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 
-NO_SESSION = Refusal("no_session", N_("未找到该会议。"), N_("请从社区的会议列表查找。"), 404)
+NO_SESSION = Refusal("no_session", N_("未找到该会议。"), N_("请在社区的会议列表中查找。"), 404)
 NO_ITEM = Refusal("no_item", N_("本次会议中未找到该议题或动议。"), N_("请返回会议页面，刷新后重试。"), 404)
 NO_SUCH_MEMBER = Refusal(
     "no_such_member",
@@ -24,7 +24,7 @@ NO_ACCOUNT = Refusal("no_account", N_("该账号不存在。"), N_("请先为其
 ALREADY_MEMBER = Refusal(
     "already_member",
     N_("此人在该任期内已有席位。"),
-    N_("同一人不得同时占有两个席位。如此人系补选当选，请对结果不予确认，并重新补选。"),
+    N_("同一人不得同时占有两个席位。如此人经补选当选，请不予确认补选结果，并重新补选。"),
 )
 TOO_LATE_TO_CALL = Refusal(
     "too_late_to_call",
@@ -52,7 +52,7 @@ ORDINARY_IS_MODERATORS = Refusal(
     N_("请联系本社区议事会召集人。"),
     403,
 )
-FOR_ANOTHER = replace(ORDINARY_IS_MODERATORS, why=N_("此操作仅限本人或召集人办理。"))
+FOR_ANOTHER = replace(ORDINARY_IS_MODERATORS, why=N_("此操作仅限本人或召集人进行。"))
 ALREADY_STARTED = Refusal(
     "already_started", N_("已到开会时间，无法取消。"), N_("如已达法定人数，请宣布开会；否则请宣布休会。")
 )
@@ -167,7 +167,7 @@ NOT_SIGNER = Refusal(
 )
 ALREADY_SIGNED = Refusal("already_signed", N_("您已签署。"), N_("无需再办理。"))
 MINUTES_STAND = replace(ALREADY_SIGNED, why=N_("纪要已生效或尚未起草，当前无需签署。"))
-NO_REQUIREMENT = Refusal("no_requirement", N_("该开会要求不存在或已办结。"), N_("请从会议列表查看。"), 404)
+NO_REQUIREMENT = Refusal("no_requirement", N_("该开会要求不存在或已办结。"), N_("请在会议列表中查看。"), 404)
 ONE_AT_A_TIME = Refusal("one_at_a_time", N_("已有一份开会要求正在征集联署。"), N_("请联署已有的开会要求。"))
 NOBODY_RECUSED = Refusal(
     "nobody_recused",

@@ -74,7 +74,7 @@ MERGEABLE = ("screened_in", "deliberating")
 NOT_SCREENED = Refusal(
     "merge_not_screened",
     N_("建议合并的提案须属于同一批次，且均已通过初审。"),
-    N_("请同时勾选相关提案，将其登记为初审通过；或取消合并建议。"),
+    N_("请同时勾选相关提案，将其登记为初审通过，或取消合并建议。"),
     422,
 )
 MERGE_DAYS = 10

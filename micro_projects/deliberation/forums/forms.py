@@ -69,7 +69,7 @@ class Call(Form):
     )
     notes = StringField(_l("记录人"), [required(), at_most(60)])
     experts = TextAreaField(
-        _l("专业人员和情况介绍人"), [at_most(400)], description=_l("每行一位。"), render_kw={"rows": 2}
+        _l("专业人员和情况介绍人员"), [at_most(400)], description=_l("每行一位。"), render_kw={"rows": 2}
     )
     chosen = RadioField(_l("参加人产生方式"), [require_choice()], choices=_build_choices(rules.CHOSEN))
     places = IntegerField(_l("名额"), [Optional()], default=20)

@@ -4,7 +4,7 @@ from micro_projects.kernel.refusal import N_
 
 ABOUT_YOURS = N_("协商会将于%(at)s在%(venue)s讨论您的提案，您可到场说明。")
 DRAWN = N_("您被抽中参加协商会，请在%(until)s前答复是否参加。如逾期未答复，将由下一位递补。")
-DRAWN_LATE = N_("您被抽中参加协商会。会议已到开始时间，您无需答复，如能参加，请直接到场。")
+DRAWN_LATE = N_("您被抽中参加协商会。协商会已到开始时间，您无需答复，如能参加，请直接到场。")
 ASK_DRAWN = N_(
     "协商会%(forum)s抽中的第%(numbers)s号居民无法接收消息。请在%(until)s前询问其是否参加并登记答复，"
     "逾期将由下一位递补。"

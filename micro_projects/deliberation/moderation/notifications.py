@@ -17,7 +17,7 @@ from micro_projects.web.i18n.messages import build_message
 REPORTED = N_("有居民举报了一条发言，请在%(until)s前决定隐藏或保留，逾期情况将公开。")
 APPEALED = N_("有居民对隐藏发言的决定提出申诉，请在%(until)s前处理，逾期情况将公开。")
 OVERDUE = N_("有一条被举报的发言逾期未处理，现转由您办理，请在%(until)s前作出决定。")
-TO_REVIEW = N_("有一项暂未公开的内容待您审核，请在%(until)s前处理，逾期情况将公示。")
+TO_REVIEW = N_("有一项暂未公开的内容待您审核，请在%(until)s前处理，逾期情况将公开。")
 ABRIDGE = N_(
     "您的监督记录被举报含有不当内容，目前没有符合条件的复核人。请在%(until)s前自行略去有关语句后公开。"
 )

@@ -157,7 +157,7 @@ GUEST_REPORTS_PER_ADDRESS = 6
 GUEST_REPORTS_IN_ALL = 120
 TOO_MANY_GUEST_REPORTS = Refusal(
     "too_many_guest_reports",
-    N_("目前免登录提交的举报过多，您的举报未能提交。"),
+    N_("目前未登录用户提交的举报过多，您的举报未能提交。"),
     N_("请%(minutes)d分钟后重试，已填内容仍保留在本页。如情况紧急，请直接拨打社区电话。"),
     429,
 )

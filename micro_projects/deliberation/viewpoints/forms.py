@@ -71,7 +71,7 @@ class CounterForm(Form):
     """Form identifying the resident whom a community worker assists. The answers are submitted as separate fields."""
 
     resident = StringField(
-        _l("委托代为表态的居民"),
+        _l("委托表态的居民"),
         [required(_l("请填写居民信息。")), at_most(80)],
         description=_l("请填写居民姓名或手机号，本次发言将登记为代办。"),
         filters=[to_half_width],

@@ -35,7 +35,7 @@ def describe_start(cast: Cast, *, is_voting: bool = False) -> Step:
     sentence = (
         N_("请提交一件2万元以内的提案，例如举办邻里聚会，体验办理全过程。")
         if batch.pack.procedure == "simplified"
-        else N_("请围绕身边的事提出一件提案，体验办理全过程。")
+        else N_("请围绕身边的事提交一件提案，体验办理全过程。")
     )
     if is_voting:
         sentence = N_("您可以先为邻居的提案投票，再提出自己的提案。")

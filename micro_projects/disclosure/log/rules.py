@@ -9,7 +9,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 NO_NOTICE = Refusal(
     "no_notice",
     N_("该事项尚未公示，不能进入下一步。"),
-    N_("请等待系统按期发布公示，公示期满且无未决异议后再办理。"),
+    N_("请等待系统按期发布公示，待公示期满且异议全部办结后再办理。"),
 )
 NOTICE_RUNNING = Refusal(
     "notice_running",
@@ -20,7 +20,9 @@ NOTICE_RUNNING = Refusal(
 AWAITS_LETTER_BOX = Refusal(
     "notice_running",
     N_("公示期已满，但尚未生效，不能进入下一步。"),
-    N_("核对意见箱后，最早可于%(earliest)s生效；如未核对，公示将于%(gate)s生效。如收到异议，须先作出答复。"),
+    N_(
+        "如已核对意见箱，公示最早可于%(earliest)s生效；如未核对，将于%(gate)s生效。如收到异议，须先作出答复。"
+    ),
 )
 AWAITS_RELEASE = Refusal(
     "notice_running",

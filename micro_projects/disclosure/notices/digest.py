@@ -180,13 +180,13 @@ def _summarize_facts(kind: str, facts: _Facts) -> str:
     headline = ""
     match kind, facts:
         case "C1", {"pack": dict()}:
-            headline = _("本批的资金、规则和日程已经公布")
+            headline = _("本批次的资金、规则和日程已公布")
         case "E1", {"fen": int(fen)}:
             headline = _("%(contractor)s中选，金额%(amount)s", contractor=contractor, amount=Money(fen))
         case "E2", {"percent": int(percent)}:
             headline = _("已核实的进度为%(share)s", share=f"{percent}%")
         case "E3", {"checks": list()}:
-            headline = _("项目通过了验收")
+            headline = _("项目已通过验收")
         case "E4", {"paid": int(fen)}:
             headline = _("决算完成，已拨付%(amount)s", amount=Money(fen))
         case "E5", {"answers": int()}:
@@ -200,5 +200,5 @@ def _summarize_facts(kind: str, facts: _Facts) -> str:
         case "E8", {"estimate": int(fen)}:
             headline = _("按应急项目办理，估算%(amount)s", amount=Money(fen))
         case "E9", {"imported": list()}:
-            headline = _("已有项目经审核，同意导入")
+            headline = _("既有项目已通过审核，准予导入")
     return str(headline)

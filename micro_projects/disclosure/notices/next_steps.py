@@ -29,7 +29,7 @@ from micro_projects.kernel.subject import Subject, SubjectLink
 
 POST = N_("张贴公示%(code)s并登记")
 INSPECT = N_("查看公示%(code)s是否仍在张贴")
-REPLACE = N_("公示%(code)s截止时间已顺延，请撤下旧件并换贴")
+REPLACE = N_("公示%(code)s截止时间已顺延，请撤下原公示并重新张贴")
 CHECK_BOX = N_("核对公示%(code)s的意见箱")
 RUNS = N_("等待公示期满，公示期间居民可提出异议")
 TAKES_EFFECT = N_("等待公示生效；如有异议，须先办结")

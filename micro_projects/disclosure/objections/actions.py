@@ -252,7 +252,7 @@ def _notify_if_assisted(objection: Objection, objector_id: int | None, now: date
     """Tell the objector that a worker ended the objection in their name."""
     if objector_id is not None:
         message = N_(
-            "工作人员已代您办结异议%(code)s。如非您本人意愿，请尽快打开页面重新提出，或向居务监督委员会反映。"
+            "工作人员已代您办结异议%(code)s。如非您本人意愿，请尽快在异议页面重新提出，或向居务监督委员会反映。"
         )
         notifications.notify_about_objection(
             [objector_id], message, objection.code, now, private=objection.shielded

@@ -26,8 +26,8 @@ from micro_projects.kernel.subject import Subject, SubjectLink
 TEXTS = {
     ("handler", "received"): N_("受理异议%(code)s"),
     ("handler", "acknowledged"): N_("答复异议%(code)s"),
-    ("panel", "received"): N_("抽签小组受理异议%(code)s"),
-    ("panel", "acknowledged"): N_("由抽签小组对异议%(code)s进行表决"),
+    ("panel", "received"): N_("代表抽签小组受理异议%(code)s"),
+    ("panel", "acknowledged"): N_("作为抽签小组成员对异议%(code)s进行表决"),
     ("objector", "received"): N_("您的异议%(code)s：等待受理"),
     ("objector", "acknowledged"): N_("您的异议%(code)s：正在办理"),
     ("objector", "rejected"): N_("您的异议%(code)s已答复，如不同意可申请复核"),

@@ -177,7 +177,7 @@ BOX_DATE = Refusal(
 )
 MOVED_ON = Refusal(
     "moved_on",
-    N_("该事项在公示期满后已进入下一步，此信无法再登记为异议。"),
+    N_("该事项在公示期满后已进入下一步，该来信无法再登记为异议。"),
     N_("请按信访来信登记，并书面答复来信人。"),
 )
 NOT_HANDLER = Refusal(
@@ -202,7 +202,7 @@ PANEL_VOTES = Refusal(
     N_("请小组成员分别表决，过半数意见一致即形成决定。"),
 )
 NONE_CHOSEN = Refusal(
-    "none_chosen", N_("尚未勾选要一并办理的异议。"), N_("请勾选同一份公示的一件或几件异议。"), 422
+    "none_chosen", N_("尚未勾选需一并办理的异议。"), N_("请勾选针对同一份公示的一件或多件异议。"), 422
 )
 MOST_A_DAY = 5
 """The daily limit on one person's online objections to one notice (this project's default)."""

@@ -173,7 +173,7 @@ def _build_deadline_notes(notice_row: Notice) -> str:
         and gate
         and place_queries.calendar().provisional_between(notice_row.posted_at, gate)
     ):
-        notes.append(str(_("工作日历未最后确定，截止时间只会推迟，不会提前。")))
+        notes.append(str(_("工作日历尚未最终确定，截止时间可能顺延，但不会提前。")))
     return "".join(notes)
 
 
@@ -193,7 +193,7 @@ def _build_period_data(notice_row: Notice) -> Data:
     keep_until = notice_display.get_keep_until(notice_row, extended_at)
     assert keep_until is not None
     return {
-        "keep": str(_("本公示张贴保留到%(end)s，提出异议的截止时间不变。", end=last_minute(keep_until))),
+        "keep": str(_("本公示须张贴至%(end)s，提出异议的截止时间不变。", end=last_minute(keep_until))),
         "last": last_minute(notice_row.ends_at),
         "count": str(count),
         "law": str(_("期限依据：%(ground)s。", ground=ground)),

@@ -91,14 +91,14 @@ OTHER_OFFICE = Refusal(
 )
 OWN_OVERSIGHT = Refusal(
     "redaction_own_oversight",
-    N_("这项监督记录涉及您的岗位或您经办的工作，不能由您驳回申诉。"),
+    N_("该监督记录涉及您的岗位或您经办的工作，您不得驳回申诉。"),
     N_("您可恢复公开该内容，或交由无利害关系的专员或代理人裁决。"),
     403,
 )
 TOOK_PART = Refusal(
     "redaction_took_part",
     N_("您参与过该项遮盖，不得裁决相关申诉。"),
-    N_("请由未参与此事的另一位街道或区专员裁决。"),
+    N_("请交由街道或区里未参与此事的其他专员裁决。"),
     403,
 )
 APPEAL_OVER = Refusal(

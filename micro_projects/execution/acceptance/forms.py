@@ -125,7 +125,7 @@ class ReinspectionForm(Form):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
-    days = _build_deadline_field(_l("如仍不合格，再次整改期限（工作日）"))
+    days = _build_deadline_field(_l("再次整改期限（工作日，仍不合格时填写）"))
 
 
 class ImpressionForm(Form):

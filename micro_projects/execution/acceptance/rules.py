@@ -165,7 +165,7 @@ ALWAYS_APPLIES = Refusal(
 )
 TICKED_MEANWHILE = Refusal(
     "ticked_meanwhile",
-    N_("您将第%(number)d项选为不合格，但其他监督员刚刚登记此项无问题。本次选择均未保存。"),
+    N_("您将第%(number)d项选为不合格，但其他监督员刚将此项登记为无问题。本次选择均未保存。"),
     N_("如仍认为不合格，请先点击该项后的“改为不合格”；否则请重新提交。"),
 )
 NOT_HEARD = Refusal(

@@ -25,7 +25,7 @@ from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
-AT_NIGHT = N_("活动时间%(at)s为夜间。如为下午三点，请填写15:00。")
+AT_NIGHT = N_("活动时间%(at)s为夜间时段。如需填写下午三点，请输入15:00。")
 IN_THE_PAST = N_("%(at)s早于当前时间。除更正已举办活动的时间外，请勿填写过去的时间。")
 AFTER_CONTRACT = N_("合同于%(day)s到期，部分活动晚于该日期，请核对。")
 OVERBOOKED = N_(

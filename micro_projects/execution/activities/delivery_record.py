@@ -50,7 +50,9 @@ def summarise_attendance(lines: Sequence[dict[str, Any]]) -> str:
     counts = [line["quantity"] for line in lines if line["quantity"]]
     if not counts:
         return ""
-    return str(_("至今有%(count)d场活动签到，共%(total)d人次。", count=len(counts), total=sum(counts)))
+    return str(
+        _("截至目前，已有%(count)d场活动登记签到，共%(total)d人次。", count=len(counts), total=sum(counts))
+    )
 
 
 def suggest_feedback(project: Project, now: datetime) -> dict[str, int]:

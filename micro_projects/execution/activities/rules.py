@@ -40,7 +40,7 @@ INCOMPLETE = Refusal(
     "activity_incomplete", N_("须填写活动地点和联系人。"), N_("每项不超过80字，请勿填写证件号码。"), 422
 )
 WRONG_END = Refusal(
-    "activity_wrong_end", N_("结束时间须晚于开始时间。"), N_("请按24小时制填写，下午三点是15:00。"), 422
+    "activity_wrong_end", N_("结束时间须晚于开始时间。"), N_("请按24小时制填写，如下午三点填写15:00。"), 422
 )
 PASSED = Refusal("activity_passed", N_("所填活动时间已过。"), N_("请核对日期和开始时间。"), 422)
 TOO_FAR = Refusal("activity_too_far", N_("只能安排一年以内的活动。"), N_("请核对日期和开始时间。"), 422)
@@ -50,7 +50,7 @@ WRONG_NUMBER = Refusal(
 NO_SIGN_UP_TO_LIMIT = Refusal(
     "activity_capacity_unused",
     N_("无需报名的活动不能限制名额。"),
-    N_("请勾选“需要报名”，或者清空名额。"),
+    N_("请勾选“需要报名”，或将名额一栏留空。"),
     422,
 )
 DUPLICATE = Refusal(
@@ -74,7 +74,7 @@ ATTENDANCE_CLOSED = Refusal(
 )
 NOT_RATEABLE = Refusal(
     "activity_not_rateable",
-    N_("已签到的居民可在活动结束后30天内评价。"),
+    N_("仅已签到的居民可以评价，且须在活动结束后30天内提交。"),
     N_("如您已参加但未签到，请联系社区工作人员补签。"),
 )
 RATED_IN_PERSON = Refusal(

@@ -46,7 +46,7 @@ class Account(Form):
     )
 
 
-_CALL_BACK_HINT = _l("请对方报出账号后如实填写，切勿向对方念出账号。")
+_CALL_BACK_HINT = _l("请对方报出账号，并按所报账号填写。切勿主动向对方念出账号。")
 
 
 class ContractorCallBackForm(Form):

@@ -26,7 +26,7 @@ from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 
 CHECK = N_("回拨电话，核实%(firm)s的收款账户")
-ENTER = N_("填写单位的收款账户，核实后才能收到款项")
+ENTER = N_("填写本单位收款账户，经核实后方可收款")
 ENTER_FOR = N_("登记%(firm)s的收款账户")
 ORDER = N_("将%(count)d笔款项提交银行")
 OPEN = N_("%(count)d笔款项无法支付，请先登记付款账户")

@@ -12,7 +12,7 @@ REFUSED = N_("收款账户（尾号%(tail)s）未通过核实，理由：%(reaso
 CONFIRMED_REFUND = N_("%(name)s的收款账户（尾号%(tail)s）已核实，应退还的出资款将转入该账户。")
 REFUSED_REFUND = N_("%(name)s的收款账户（尾号%(tail)s）未通过核实，理由：%(reason)s。请按出资协议重新登记。")
 SENT = N_(
-    "项目“%(title)s”第%(number)d号付款申请的%(amount)s已由银行支付。到账后请确认收款，确认后可打印收据。"
+    "项目“%(title)s”第%(number)d号付款申请的款项%(amount)s已由银行支付。请在到账后确认收款，确认后可打印收据。"
 )
 SENT_AGAIN = N_(
     "在您确认收款后，系统又发现一笔银行支出，对应项目“%(title)s”第%(number)d号付款申请的%(amount)s。请查询账户，"
@@ -20,7 +20,7 @@ SENT_AGAIN = N_(
 )
 SENT_BACK = N_("项目“%(title)s”的剩余出资%(amount)s已由银行退还%(name)s，请告知对方。")
 NOT_PAID = N_(
-    "项目“%(title)s”付给%(name)s的%(amount)s，已由财务登记为银行未支付（%(reason)s），将重新支付。"
+    "财务已登记：项目“%(title)s”应付给%(name)s的%(amount)s，银行未予支付（%(reason)s），将重新办理付款。"
     "如银行实际已付款，请立即反映。"
 )
 REFUND_CAME_BACK = N_(

@@ -23,7 +23,7 @@ NOT_THE_CONTRIBUTOR = Refusal(
 NOT_A_NUMBER = Refusal(
     "not_an_account_number",
     N_("账号须为8至32位数字。"),
-    N_("请对照银行开户许可证或网银逐位核对，空格和横线可忽略。"),
+    N_("请对照银行开户许可证或网银逐位核对，空格和连字符不影响识别。"),
     422,
 )
 SAME_ACCOUNT = Refusal(
@@ -63,7 +63,7 @@ HEARD_OTHER_REFUND = Refusal(
 ACCOUNT_ELSEWHERE = Refusal(
     "account_elsewhere",
     N_("该账号已被其他单位使用，无法确认。"),
-    N_("两家单位共用一个账户属于疑点，请选择“核实不通过”，并报告街道和审计员。"),
+    N_("两家单位共用一个账户，情况可疑。请选择“核实不通过”，并向街道和审计员报告。"),
 )
 OVERLAPS = Refusal(
     "paying_account_there",
@@ -86,8 +86,7 @@ _ORDER_ANEW = N_("如尚未提交银行，请作废后重新生成；如已提�
 NOT_AS_ORDERED = Refusal(
     "not_as_ordered",
     N_(
-        "本付款单生成后，第%(number)d行发生变动（已冲回、被冻结、账户已更换、银行已支付或承接单位已确认收款），"
-        "无法继续使用。"
+        "本付款单生成后，第%(number)d行发生变动（已冲回、被冻结、账户已更换、银行已支付或承接单位已确认收款），本付款单无法继续使用。"
     ),
     _ORDER_ANEW,
 )
@@ -103,7 +102,7 @@ ALL_SHOWN = Refusal(
 )
 SHOWN_OR_GONE = Refusal(
     "shown_or_gone",
-    N_("所选款项中有一笔已登记过，或已有一笔银行流水表明该款项已支付，本次操作未生效。"),
+    N_("所选款项中有一笔已登记，或银行流水显示已支付，本次操作未生效。"),
     N_("请刷新页面，按最新清单重新选择。支付后被退回的款项，请在银行流水中核对。"),
 )
 REASON_NEEDED = Refusal("bank_reason_needed", N_("须写明理由。"), N_("请简要说明，以备审计。"), 422)
@@ -177,7 +176,7 @@ CONFIRMED_BEFORE_PAID = Refusal(
 OWN_EXPLANATION = Refusal(
     "own_bank_explanation",
     N_("该说明由您填写，不得由本人复核。"),
-    N_("请另一位财务或街道专员复核。"),
+    N_("请交由另一位财务人员或街道专员复核。"),
     403,
 )
 REVIEW_CLOSED = Refusal(

@@ -60,7 +60,7 @@ SIGNED_BY_KIND = {
 PURCHASED = N_(
     "项目%(code)s“%(title)s”：%(method)s，凭票报销，最多%(amount)s。金额在简易程序限额以内，报价、中选公示和质保金不适用。"
 )
-BELOW_AWARD = N_("合同金额比中选金额%(awarded)s少%(amount)s，差额马上退回。请和签字的合同核对。")
+BELOW_AWARD = N_("合同金额比中选金额%(awarded)s少%(amount)s，差额将立即退回。请与已签署的合同核对。")
 STAFF_NAME = N_("社区工作者（凭票报销）")
 """Stands for the buyer, whose name is published with the receipts, where it can be redacted on its own."""
 

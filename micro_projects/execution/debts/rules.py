@@ -16,7 +16,7 @@ OVER_OWED = Refusal(
 )
 NEVER_SENT = Refusal(
     "advance_never_sent",
-    N_("预付款%(unsent)s尚未支付，无法登记收回。"),
+    N_("预付款中有%(unsent)s尚未支付，该部分无法登记为已收回。"),
     N_("如从未支付，请撤回该笔付款；如已支付，请先登记支付或导入银行流水。"),
 )
 WRITE_OFF_OPEN = Refusal("write_off_open", N_("该笔欠款已提请核销。"), N_("请等待核销决定。"))

@@ -151,7 +151,7 @@ assert {name for _, source, destination in FLOWS for name in (source, destinatio
 
 NOT_ENOUGH = Refusal(
     "not_enough_money",
-    N_("“%(account)s”余额仅%(balance)s，不足以支出%(amount)s，未予办理。"),
+    N_("“%(account)s”余额仅%(balance)s，不足以支出%(amount)s，本次操作未生效。"),
     N_("请核对金额；资金余额见本年度的资金账目页。"),
 )
 NOT_CLOSABLE = Refusal(

@@ -19,7 +19,7 @@ from micro_projects.tables import ParsedTable
 from micro_projects.tables.rows import Fault
 
 NO_COMMUNITY = N_("未注明项目所属社区，请选择。")
-UNKNOWN_COMMUNITY = N_("“%(typed)s”与您有权导入的社区均不匹配，请选择对应社区或忽略这些行。")
+UNKNOWN_COMMUNITY = N_("“%(typed)s”不在您有权导入的社区之列，请选择对应社区或忽略这些行。")
 CHANGED = N_(
     "第 %(rows)s 行此前已导入，但与本次内容不同，原记录保持不变。如需更正，请先在项目页面撤回，再重新导入。"
 )

@@ -95,7 +95,7 @@ class RequestPayment(Form):
     number = StringField(
         _l("发票号码"),
         [_InvoiceNumberValidator(), at_most(200)],
-        description=_l("一张发票仅用于一笔付款申请，申请金额须与发票金额一致。分次付款须分别开票。"),
+        description=_l("每张发票只能用于一笔付款申请，申请金额须与发票金额一致。分次付款须分别开票。"),
     )
     issued_on = DateField(_l("开票日期"), [Optional()])
     tax = MoneyField(_l("税额"), [Optional()], description=_l("如免税，请填0。"))

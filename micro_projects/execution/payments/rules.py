@@ -118,7 +118,7 @@ def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
 def not_held(holds: Sequence[str]) -> list[Condition]:
     """Return one unmet condition for each supervisor's payment hold, or a met one if there are none."""
     if not holds:
-        return [Condition(True, N_("付款未因监督中的发现事项而暂缓。"))]
+        return [Condition(True, N_("没有导致付款暂缓的发现事项。"))]
     return [Condition(False, N_("%(hold)s"), {"hold": hold}) for hold in holds]
 
 

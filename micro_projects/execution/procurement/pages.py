@@ -128,13 +128,13 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
         return ""  # The template shows the formatted deadline instead.
     if invitation.void_at is not None:
         reason = _(rules.VOID[str(invitation.void_why)])
-        return str(_("这次邀请的报价已经作废（%(why)s），将重新邀请。", why=reason))
+        return str(_("本次邀请的报价已作废（%(why)s），将重新邀请。", why=reason))
     if award is not None:
         return str(
             _("收到%(n)d份报价，%(firm)s中选，金额%(amount)s。", n=quotation_count, firm=winner, amount=award)
         )
     if any(line.replaced for line in compared.lines):
-        return str(_("原中选单位已更换，剩余工作须重新邀请报价。"))
+        return str(_("原中选单位不再承接本项目，剩余工作须重新邀请报价。"))
     if not quotation_count:
         return str(_("截至报价开启时，未收到任何报价。"))
     return str(

@@ -151,7 +151,7 @@ def _build_invitation_form(project: Project) -> Invite:
         else ""
     )
     if previous is None and actions.method(project) == "single":
-        reason = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(ruleset.quotations_from))
+        reason = _("金额低于%(from_)s，按规定可只向一家单位询价。", from_=Money(ruleset.quotations_from))
         text = f"{text}\n{reason}"
     opens = actions.usual_opening(project, now()).astimezone(ZONE)
     return Invite(data={"text": text, "opens_at": opens})
@@ -186,7 +186,7 @@ def reinvite(code: str) -> ResponseReturnValue:
             get_actor(), project, form.text.data or "", form.when(), at, _attach_documents(project, form, at)
         ),
         files=True,
-        title=_("再邀请一次"),
+        title=_("再次邀请报价"),
         states=("procuring",),
         lede=lede + (" " + _("沿用上次所附的图纸和清单，如需更换请重新上传。") if carried_documents else ""),
         label=label_preview(_("公开邀请")),

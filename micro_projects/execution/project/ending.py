@@ -54,7 +54,7 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
     cost = format_yuan(page.contracted_now - page.advances_owed)
     return Ending(
         is_success=is_success,
-        sentence=_(_FINISHED_SENTENCES[project.kind]) if is_success else _("项目已经办完，但还有保留意见。"),
+        sentence=_(_FINISHED_SENTENCES[project.kind]) if is_success else _("项目已办结，但仍有保留意见。"),
         photo=page.after or _find_last_photo(page),
         figures=(
             (_("实际花费") if page.settlement else _("花费（待决算）"), cost),

@@ -249,7 +249,7 @@ class Check(Form):
     )
     untrue = BooleanField(
         _l("提交的照片或材料造假"),
-        description=_l("仅在退回时勾选。勾选后，将就暂停该单位承接资格一事进行公示，该单位可提出异议。"),
+        description=_l("仅在退回时勾选。勾选后，将发布拟暂停该单位承接资格的公示，该单位可提出异议。"),
     )
 
     def validate_untrue(self, field: BooleanField) -> None:

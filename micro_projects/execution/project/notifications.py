@@ -48,7 +48,7 @@ IMPRESSION_ANSWERED = N_("社区已答复您反映的项目“%(title)s”在使
 ACCOUNT_DRAFTED = N_("项目“%(title)s”的决算草案已生成，请在%(at)s前核对确认或提出不同意见。")
 ACCOUNT_DISPUTED = N_("项目“%(title)s”的承接单位对决算草案有不同意见，请在%(at)s前逐条答复。")
 ACCOUNT_INSISTED = N_(
-    "项目“%(title)s”的承接单位不接受决算答复，须由未经办该项目的人员裁定。请您在%(at)s前办理。"
+    "项目“%(title)s”的承接单位不接受对其决算意见的答复，须由未经办该项目的人员裁定。请您在%(at)s前办理。"
 )
 ACCOUNT_NOBODY = N_(
     "项目“%(title)s”的决算分歧须在%(at)s前处理，但街道和区里的专员均须回避。请管理员另行登记一位专员。"
@@ -93,7 +93,7 @@ OWES_NOTHING_MAY_ASK = N_(
     "经核实的工作尚有%(left)s未支付，请核对收款账户后申请付款。"
 )
 TO_MEND = N_("现委托您的单位代为修复项目“%(title)s”的缺陷，费用不超过%(amount)s，从质保金中支付。")
-MENDING_LAPSED = N_("您的单位%(days)d天内未就项目“%(title)s”的代修申请付款，该笔费用不再从质保金中预留。")
+MENDING_LAPSED = N_("您的单位未在%(days)d天内就项目“%(title)s”的代修申请付款，该笔费用不再从质保金中预留。")
 MENDED_BY_OTHERS = N_(
     "项目“%(title)s”的缺陷未按期修复，改由其他单位代修，费用不超过%(amount)s，从质保金中扣除。"
 )

@@ -11,7 +11,7 @@ NO_SUCH_FIRM = Refusal(
 NO_CONTRACTOR = Refusal(
     "no_contractor",
     N_("您尚未登记承接单位信息，无法办理。"),
-    N_("请先在“待办”的“我的单位”里填写单位名称和统一社会信用代码。"),
+    N_("请先在“待办”的“我的单位”中填写单位名称和统一社会信用代码。"),
 )
 CODE_FIXED = Refusal(
     "code_fixed",
@@ -82,7 +82,7 @@ ASKED_ALONE = Refusal(
 )
 TIED = Refusal(
     "tied",
-    N_("您与该单位存在关联，不得确定其中选。"),
+    N_("您与该单位存在关联，不得将其确定为中选单位。"),
     N_("关联情况见报价页。请由另一位街道专员办理，或改选其他单位。"),
     403,
 )
@@ -102,11 +102,11 @@ NO_QUOTATION = Refusal(
 TOO_DEAR = Refusal(
     "too_dear",
     N_("报价%(amount)s超过项目可用金额%(limit)s。"),
-    N_("请改选其他报价、再邀请一次，或提请终止项目。"),
+    N_("请改选其他报价、再次邀请报价，或提请终止项目。"),
 )
 ALREADY_REINVITED = Refusal(
     "already_reinvited",
-    N_("已邀请报价两次，不得第三次邀请。"),
+    N_("已邀请报价两次，不得再次邀请。"),
     N_("请从现有报价中选定一份并写明理由；也可调整内容或金额后重新邀请，或提请终止项目。"),
 )
 NOT_OPENED = Refusal("not_opened", N_("报价尚未开启。"), N_("请先在规定时间开启报价。"))
@@ -202,7 +202,7 @@ NOT_RUNNING = Refusal("not_running", N_("项目当前阶段无法办理此事项
 RESUMES_TOO_SOON = Refusal(
     "resumes_too_soon",
     N_("预计恢复日期须晚于今天。"),
-    N_("请填写预计恢复日期；到期未恢复的，将予以公开。"),
+    N_("请填写预计恢复日期；到期未恢复的，将公开逾期情况。"),
     422,
 )
 # Variations (X6)
@@ -295,13 +295,13 @@ ORDERED_ANEW = Refusal(
 NO_REVERSAL = Refusal("no_reversal", N_("没有待确认的冲回。"), N_("请查看付款页上的最新进展。"))
 REVERSAL_SAME_PERSON = Refusal(
     "reversal_same_person",
-    N_("冲回提出人、拨付人和付款申请人均不得确认冲回。"),
+    N_("提出冲回、办理拨付或申请该笔付款的人员，均不得确认冲回。"),
     N_("请由另一位财务或街道专员确认。"),
     403,
 )
 RETENTION_GONE = Refusal(
     "retention_gone",
-    N_("该笔款项暂扣的质保金%(withheld)s已退还或已支付给代修单位，无法单独冲回。"),
+    N_("该笔款项无法单独冲回，因其暂扣的质保金%(withheld)s已退还或已支付给代修单位。"),
     N_(
         "如从质保金支付的款项也已退回账户，请先冲回该笔付款。如款项被银行退回但仍须支付，则无需冲回，请依次办理："
         "撤销支出流水的核对结果；在付款单上登记“银行未支付”；重新匹配该流水；将进账认定为该款项已退回；"
@@ -310,7 +310,7 @@ RETENTION_GONE = Refusal(
 )
 RETENTION_GONE_AND_CONFIRMED = Refusal(
     "retention_gone",
-    N_("该笔款项暂扣的质保金%(withheld)s已退还或已支付给代修单位，无法单独冲回。"),
+    N_("该笔款项无法单独冲回，因其暂扣的质保金%(withheld)s已退还或已支付给代修单位。"),
     N_(
         "承接单位已确认收款，该笔款项也无法重新列入付款单。如仍须支付，请通知收到质保金的单位将其转回账户，"
         "依次冲回质保金付款和本笔付款，再分别重新申请付款。如无需再支付，请在银行流水中注明退回款项的性质。"
@@ -318,13 +318,13 @@ RETENTION_GONE_AND_CONFIRMED = Refusal(
 )
 RETENTION_PROMISED = Refusal(
     "retention_promised",
-    N_("该笔款项暂扣的质保金%(withheld)s中，已有部分预留给代修单位，无法冲回。"),
+    N_("该笔款项无法冲回，因其暂扣的质保金%(withheld)s中已有部分预留给代修单位。"),
     N_("请先在银行流水中注明退回款项的性质；如代修单位逾期未申请付款，可再办理冲回。"),
 )
 PARTLY_RECOVERED = Refusal(
     "partly_recovered",
     N_("该合同已追回%(amount)s，本笔付款无法再全额冲回。"),
-    N_("其余退回款项，请在发现事项页面登记。"),
+    N_("如另有退回的款项，请在发现事项页面登记。"),
 )
 ADVANCE_RECLAIMED = Refusal(
     "advance_reclaimed",
@@ -372,7 +372,7 @@ CORRECTION_OPEN = Refusal(
 )
 UNDESCRIBED = Refusal(
     "project_undescribed",
-    N_("提案已隐藏，补写公开说明以前不能采购和付款。"),
+    N_("提案已隐藏，补写公开说明前不得采购或付款。"),
     N_("请在项目的“更正”中补写公开说明，并交他人确认。"),
 )
 VOTE_VOID = Refusal(

@@ -70,12 +70,12 @@ def build_headline(page: ProjectPage, percent_done: int, today: date) -> str:
     elif project.state == "funded" and project.planned_on:
         headline = _("已立项，定于%(day)s实施", day=day(project.planned_on))
     elif project.state == "funded":
-        headline = _("已经立项，正在准备")
+        headline = _("已立项，正在筹备")
     elif project.state == "procuring" and page.award:
         headline = (
             _("已选定承接单位，尚未签订合同")
             if project.urgent_start
-            else _("已选定承接单位，公示期满后签合同")
+            else _("已选定承接单位，公示期满后签订合同")
         )
     elif project.state in ("contracted", "executing"):
         headline = _describe_delivery(page, percent_done, today)
@@ -98,7 +98,7 @@ def _describe_delivery(page: ProjectPage, percent_done: int, today: date) -> str
     if page.project.state == "contracted":
         return str(_("计划%(day)s开始", day=day(contract.starts_on, weekday=False)))
     if not percent_done:  # progress counts only verified milestones, so 0% would suggest idleness
-        return str(_("已经开始，计划%(day)s完成", day=ends))
+        return str(_("已开始实施，计划%(day)s完成", day=ends))
     return str(_(_UNDER_WAY[page.project.kind], done=percent_done, day=ends))
 
 

@@ -49,8 +49,8 @@ class InviteProvider(RegisterContractor):
         _l("办理方式"),
         [require_choice()],
         choices=[
-            SelectChoice("online", _l("对方自行在网上办理，由另一位同事发放激活码")),
-            SelectChoice("paper", _l("对方提交纸质材料，由工作人员代录")),
+            SelectChoice("online", _l("由该单位自行在网上办理，激活码由其他工作人员发放")),
+            SelectChoice("paper", _l("由该单位提交纸质材料，工作人员代录")),
         ],
         default="online",
     )

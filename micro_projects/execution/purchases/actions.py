@@ -75,8 +75,8 @@ ANNOUNCED = N_("项目%(code)s“%(title)s”预计%(day)s开展或到货，请�
 REPAIR_ANNOUNCED = N_("项目%(code)s“%(title)s”预计%(day)s维修，请居民监督员到场。")
 HAS_SCHEDULE = N_("已安排的活动不会随之改期。如需改期并通知居民，请打开相应活动，点击“修改或改期”。")
 CLAIMED = N_("项目%(code)s“%(title)s”申请报销%(amount)s，附票据%(count)d张。")
-OVERRUN = N_("票据合计%(total)s，最多报销%(limit)s。小额超支可以由街道在验收时同意从预备金补足。")
-LARGE_OVERRUN = N_("票据合计%(total)s，最多报销%(limit)s。超出太多，不能从预备金补足，请核对金额。")
+OVERRUN = N_("票据合计%(total)s，最多可报销%(limit)s。如为小额超支，经街道在验收时同意，可从预备金中补足。")
+LARGE_OVERRUN = N_("票据合计%(total)s，最多可报销%(limit)s。超支金额过大，不得从预备金中补足，请核对金额。")
 READ = N_("请核对第%(row)d张票据：%(seller)s，%(title)s，%(amount)s，%(day)s开票，号码%(number)s。")
 MILESTONE_EVIDENCE = N_("票据和现场照片")
 

@@ -57,7 +57,7 @@ WRONG_DATE = Refusal(
 )
 WRONG_BUYER = Refusal(
     "receipt_wrong_buyer",
-    N_("第%(row)d张票据的购买方不是付款单位，不能报销。"),
+    N_("第%(row)d张票据的购买方不是付款单位，不得报销。"),
     N_("请选择“票据有误，退回更正”，待重新开具发票后再验收。"),
 )
 RECEIPT_USED = Refusal(

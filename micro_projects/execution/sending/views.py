@@ -73,7 +73,7 @@ def lift_payment_hold(code: str, number: int) -> ResponseReturnValue:
         "project.lift_payment_hold",
         form,
         lambda at: actions.lift_hold(get_actor(), project, payment, form.reason.data, at),
-        title=_("第%(n)d号付款是否照常支付", n=number),
+        title=_("决定是否照常支付第%(n)d号付款", n=number),
         lede=_(
             "合同已提前结束，该笔款项（%(amount)s）为已核实工作的应付款。解除暂缓后由财务支付；如不应支付，"
             "请财务撤回。",

@@ -12,7 +12,7 @@ from micro_projects.web.forms import Form
 SHEET = N_("签到表")
 SHEET_IS_PRIVATE = Refusal(
     "sign_in_sheet_is_private",
-    N_("签到表含有居民姓名，请勿在此上传，此处的文件提交后将公开。"),
+    N_("此处的文件提交后将公开。签到表含有居民姓名，请勿在此上传。"),
     N_("请返回提交页，在第二步各场次的“签到表”栏上传。"),
     422,
 )

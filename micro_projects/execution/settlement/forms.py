@@ -13,7 +13,7 @@ from micro_projects.execution.settlement import rules
 from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, required
 
 PUBLIC = _l("此项内容将公开。")
-LEFT = _l("仅在调整违约金时填写，须低于现有金额；全部免除请填0。")
+LEFT = _l("仅在减免违约金时填写，须低于现有金额；全部免除请填0。")
 
 
 def _build_answer_field(label: Any) -> TextAreaField:

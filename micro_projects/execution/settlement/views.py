@@ -173,7 +173,7 @@ def insist(code: str) -> ResponseReturnValue:
         lambda at: reply_actions.insist(get_actor(), project, form.text.data or "", at),
         title=_("不接受街道的答复"),
         states=("settling",),
-        lede=_("将由未经办本项目的人员召集双方商定，或作出裁定。"),
+        lede=_("将由未经办本项目的人员召集双方协商，或作出裁定。"),
         label=label_preview(_("提交并公开")),
         back=_build_account_url(code),
     )

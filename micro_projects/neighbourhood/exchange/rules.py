@@ -176,7 +176,7 @@ NOT_IN_FORCE = Refusal(
 )
 OWN_NEED = Refusal(
     "own_need",
-    N_("本人登记的需求，不得自行认领并确认。"),
+    N_("不得认领本人登记的需求，也不得确认本人提供的服务。"),
     N_("请留待其他单位认领，或请未经办此事的工作人员代办。"),
     403,
 )
@@ -187,7 +187,7 @@ NOT_YOUR_NEED = Refusal(
     403,
 )
 TOO_MANY_NEEDS = Refusal(
-    "too_many_needs", N_("尚有%(most)d项需求未办结。"), N_("请在办结或撤回其中一项后再登记。")
+    "too_many_needs", N_("您已有%(most)d项需求尚未办结。"), N_("请在办结或撤回其中一项后再登记。")
 )
 SAYS_NOTHING = Refusal("need_empty", N_("尚未填写内容。"), N_("请简要填写后再提交。"), 422)
 NO_OFFER = Refusal("no_offer", N_("该资源不存在或已撤回。"), N_("请刷新页面后再选。"), 422)

@@ -122,7 +122,7 @@ class Failure(Form):
     """Form for ending a mediation without agreement."""
 
     text = TextAreaField(
-        _l("调解不成的后续建议"),
+        _l("调解未成功时的后续建议"),
         [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
         description=_l("例如：向街道司法所申请调解，或向法院起诉。"),
     )

@@ -148,7 +148,7 @@ NO_CASE = Refusal(
 NO_CODE = Refusal(
     "mediation_code",
     N_("邀请码不存在或已使用。"),
-    N_("请核对邀请码后重新输入；如已过期，请对方重新申请。"),
+    N_("请核对邀请码后重新输入；如已过期，请联系对方重新申请。"),
     422,
 )
 NO_MEDIATOR = Refusal(

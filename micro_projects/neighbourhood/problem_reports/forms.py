@@ -46,7 +46,7 @@ class ProblemReportForm(Report):
         description=_l("如不确定，可不选。如随时可能有人受伤，请先拨打 110、120 或社区电话。"),
     )
     dangerous = RadioField(
-        _l("现在有危险吗"),
+        _l("目前是否有危险？"),
         [Optional()],
         description=_l("包括可能伤人的情况，以及爆管、水淹、停水等紧急情况。"),
         choices=[

@@ -52,7 +52,7 @@ YOURS_ALREADY = Refusal(
     "matter_yours_already", N_("您已反映过此问题。"), N_("有答复后我们会通知您，无需重复提交。"), 409
 )
 NOT_OPEN = Refusal(
-    "matter_not_open", N_("该事项已办结，无法再共同反映。"), N_("如问题再次出现，请重新反映。"), 409
+    "matter_not_open", N_("该事项已办结，不再接受其他居民的反映。"), N_("如问题再次出现，请重新反映。"), 409
 )
 FIRM_PAYS = Refusal(
     "matter_firm_pays",
@@ -90,7 +90,9 @@ UNFUNDED = ("dispatched", "costly")
 SORTED = Refusal(
     "matter_sorted", N_("该事项已分类。"), N_("如不属于您的职责范围，请写明理由后转交上一级。"), 409
 )
-INVITED = Refusal("matter_invited", N_("该层级已是主办方或协办方。"), N_("请从列表中选择其他层级。"), 409)
+INVITED = Refusal(
+    "matter_invited", N_("该层级的单位已是主办方或协办方。"), N_("请从列表中选择其他层级。"), 409
+)
 NOBODY_THERE = Refusal(
     "matter_nobody_there", N_("该层级目前没有可协办的人员。"), N_("请从列表中选择其他层级。"), 409
 )

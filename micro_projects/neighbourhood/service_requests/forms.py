@@ -116,7 +116,7 @@ class Reply(Form):
     """
 
     solved = RadioField(
-        _l("解决了吗？"),
+        _l("问题是否已解决？"),
         [require_choice()],
         choices=[SelectChoice("yes", _l("解决了")), SelectChoice("no", _l("还没有解决"))],
     )
@@ -136,7 +136,7 @@ class Reply(Form):
         super().__init__(*args, **kwargs)
         self._yes: bool = self.solved.data == "yes"
         if asked > 1:
-            self.solved.label.text = _l("目前是否仍然正常？")
+            self.solved.label.text = _l("问题处理后，目前是否仍然正常？")
         elif not open_:
             del self.solved
 

@@ -171,7 +171,7 @@ def _iter_steps(request: ServiceRequest, facts: _Facts) -> Iterator[NextStep]:
     if any(entry.shown_at is None for entry in facts.history[request.id]):
         roles = frozenset({"moderator"} if request.topic == "honesty" else {"moderator", "worker"})
         people = facts.exclude_recused(request, facts.scope.find_people(roles, request.place_id))
-        what = N_("审核未登录用户反映的问题能否公开")
+        what = N_("审核未登录用户反映的问题，决定是否公开")
         yield NextStep("matter.show", record, what, roles=roles, people=people, optional=not people)
 
 

@@ -29,9 +29,9 @@ COSTLY_WHILE = N_(
 )
 PROPOSED = N_("您反映的“%(title)s”问题已转为提案。欢迎附议，支持该提案进入商议和投票。")
 PROPOSED_TO_COUNCIL = N_("您反映的“%(title)s”问题已转为提案。欢迎附议，支持该提案进入商议和表决。")
-BUILT = N_("您反映的“%(title)s”问题，相关提案经居民投票入选，现已立项。")
+BUILT = N_("针对您反映的“%(title)s”问题，相关提案经居民投票入选，现已立项。")
 BUILT_BY_OFFICE = N_("针对您反映的“%(title)s”问题，街道已代替议事会作出决定，相关提案已入选并立项。")
-BUILT_BY_COUNCIL = N_("您反映的“%(title)s”问题，相关提案经居民议事会表决入选，现已立项。")
+BUILT_BY_COUNCIL = N_("针对您反映的“%(title)s”问题，相关提案经居民议事会表决入选，现已立项。")
 ORDERED = N_("您反映的“%(title)s”问题情况紧急，街道已按应急项目立项，无需等待投票。")
 REPAIR_STARTS = N_("您反映的“%(title)s”问题，现已批准立即抢修。")
 URGENT_REQUESTED = N_("社区申请将“%(title)s”按应急事项办理，请于今日决定。")
@@ -40,7 +40,7 @@ REPLIED_FOR_YOU = N_("工作人员已代您确认“%(title)s”是否解决。�
 _AT_ONCE = (REPAIR_STARTS, URGENT_REQUESTED, URGENT_DECLINED, REPLIED_FOR_YOU)
 RESUMED = N_("您反映的“%(title)s”问题未能立项，将继续按反映事项办理，并于%(due)s前答复。")
 ON = N_("您反映的“%(title)s”问题未按时得到答复，现已转交上一级办理，将于%(due)s前答复您。")
-STILL = N_("您反映的“%(title)s”问题未按时答复，逾期情况已公开；仍由区专员办理，将于%(due)s前答复。")
+STILL = N_("您反映的“%(title)s”问题未按时得到答复，逾期情况已公开；仍由区专员办理，将于%(due)s前答复。")
 
 
 MANY = N_("%(number)d件居民反映事项未按时答复，现转由您办理，期限见“待办”。")

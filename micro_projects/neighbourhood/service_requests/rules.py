@@ -152,7 +152,7 @@ FOLLOWED = timedelta(minutes=30)
 
 NO_MATTER = Refusal("no_matter", N_("未找到该事项。"), N_("请核对编号，或在社区的“居民反映”中查找。"), 404)
 NO_ABOUT = Refusal(
-    "no_about", N_("尚未指定要反映的项目。"), N_("请打开相应项目的页面，点击“反映问题”。"), 404
+    "no_about", N_("尚未指定问题所涉及的项目。"), N_("请打开相应项目的页面，点击“反映问题”。"), 404
 )
 SAYS_NOTHING = Refusal("matter_empty", N_("尚未填写内容。"), N_("请简要填写后再提交。"), 422)
 TOO_LONG = Refusal("matter_too_long", N_("内容不得超过%(most)d个字。"), N_("请精简内容。"), 422)
@@ -220,7 +220,7 @@ NOBODY_LEFT = Refusal(
 )
 JOINED_LATER = Refusal(
     "matter_joined_later",
-    N_("合并会使本事项的期限推迟或失效，因此无法合并。"),
+    N_("合并会使本事项的办理期限推迟或失效，因此无法合并。"),
     N_("请直接答复本事项；如另一事项也待您答复，可将其并入本事项。"),
     422,
 )

@@ -55,7 +55,7 @@ def _build_decision_step(conditions: Conditions, handover: Handover, record: Ope
     if obstacle is None:
         return step
     if obstacle.refusal == rules.TERM_OVER:
-        return replace(step, name="handover.return", what=N_("退回任期已过的换届登记"))
+        return replace(step, name="handover.return", what=N_("退回任期已结束的换届登记"))
     if obstacle.refusal == rules.TOO_EARLY:
         first_day = conditions.find_first_day(handover)
         return replace(step, not_before=midnight(first_day, ZONE), wait_reason=obstacle.refusal.why)

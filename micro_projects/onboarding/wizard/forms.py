@@ -157,7 +157,7 @@ class PeopleStep(Form):
         description=_l("如不填写，默认任期三年，自今日起算。"),
     )
     has_objection_box = BooleanField(
-        _l("社区设有实体意见箱"), description=_l("勾选后，每次公示期满均须开箱登记。")
+        _l("社区设有实体意见箱"), description=_l("勾选后，每次公示期满均须开启意见箱，并登记箱内来件。")
     )
     box_asked = HiddenField()
     """Tells an unticked box from a question that was never shown."""

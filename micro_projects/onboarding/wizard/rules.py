@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 FEWEST_MEMBERS = 3
 MOST_MEMBERS = 60
 TERM_YEARS = 3
-SIMILAR_NAMES = N_("“%(first)s”与“%(second)s”姓名很相近，将按两人分别登记。如为同一人，请返回修改。")
+SIMILAR_NAMES = N_("“%(first)s”与“%(second)s”姓名相近，将按两人分别登记。如为同一人，请返回修改。")
 NO_WORKBOOK = Refusal(
     "sole_community",
     N_("本系统仅设一个社区，不支持导入辖区表格。"),
@@ -40,7 +40,7 @@ DUTIES = {
     "officer": Duty(N_("审批人"), N_("初审提案、批准立项、签订合同、验收项目、答复异议。")),
     "district": Duty(N_("复核人"), N_("处理对审批决定和异议答复的申诉，接办逾期事项。")),
     "finance": Duty(N_("财务"), N_("拨付款项，办理决算。")),
-    "affairs": Duty(N_("居务监督委员会"), N_("监督抽签和补选，受理资金和廉洁问题的反映。")),
+    "affairs": Duty(N_("居务监督委员会"), N_("监督抽签和补选，受理有关资金和廉洁问题的反映。")),
     "auditor": Duty(N_("审计员"), N_("事后抽查项目和账目。")),
 }
 # Besides the pairs that auditors are warned about: those where one person would block a two-person step.

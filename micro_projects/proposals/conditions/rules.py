@@ -88,7 +88,7 @@ NO_CONDITION = Refusal("no_condition", N_("该条件不存在。"), N_("请从�
 CONDITIONS_FIXED = Refusal(
     "conditions_fixed",
     N_("当前无法登记或修改该提案的表决条件。"),
-    N_("表决条件须在商议开始后、投票名单冻结前登记。"),
+    N_("表决条件须在商议开始后、投票名单确定前登记。"),
 )
 ASPECT_MISSING = Refusal(
     "aspect_missing",
@@ -135,7 +135,7 @@ MAINTAINER_APPLIES = Refusal(
     N_("请落实管养单位，并登记其书面承诺。"),
     422,
 )
-WITHDRAWN = Refusal("withdrawn_already", N_("该书面意见已收回。"), N_("如有需要，请登记新文件。"))
+WITHDRAWN = Refusal("withdrawn_already", N_("该书面同意或承诺已收回。"), N_("如有需要，请登记新文件。"))
 
 
 @dataclass(frozen=True, slots=True)

@@ -93,7 +93,9 @@ class ProposalTextForm(_TextFieldsForm):
         _l("类别"),
         [Optional()],
         choices=[SelectChoice(code, _l(label)) for code, label in KINDS.items()],
-        description=_l("请人办事选服务，购买物品选货物，需要施工选工程。如不确定，请选最接近的一项。"),
+        description=_l(
+            "聘请人员提供服务请选“服务”，购买物品请选“货物”，需要施工请选“工程”。如不确定，请选最接近的一项。"
+        ),
     )
     estimate = EstimateField(
         _l("预计费用"),
@@ -220,7 +222,7 @@ class ScreenForm(OpenFieldsForm):
     def validate_ground(self, field: SelectField) -> None:
         """Reject a pass that also names a ground from the negative list."""
         if field.data and self.passed.data == "yes":
-            raise ValidationError(_l("已选择不通过的依据，请将结果改为“不通过”，或取消该依据。"))
+            raise ValidationError(_l("已选择不通过的依据，请将结果改为“不通过”，或清除所选依据。"))
 
 
 class AppealForm(Form):

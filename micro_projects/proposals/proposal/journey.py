@@ -68,7 +68,7 @@ def describe_outlook(
     if ends := [notice.ends_at for notice in notices if notice.ends_at and now < notice.ends_at]:
         when = _("本次公示于%(end)s截止。", end=last_minute(max(ends)))
     elif state in ("seconded", "screened_in") and now < page.window_ends:
-        when = _("本批提案征集到%(end)s结束。", end=last_minute(page.window_ends))
+        when = _("本批提案征集于%(end)s截止。", end=last_minute(page.window_ends))
     else:
         when = describe_next_date(steps, now)
     awaits_vote = state in ("deliberating", "advanced") and not page.proposal.simplified
@@ -84,7 +84,7 @@ def _describe_coming(page: ProposalPage) -> str:
         case "submitted":
             coming = _("附议人数达到要求后，将在%(days)d个工作日内完成初审。", days=ruleset.screening_days)
         case "seconded" | "screened_in":
-            coming = _("符合条件的提案先公示，再请大家一起商议。")
+            coming = _("符合条件的提案经公示后，由居民共同商议。")
         case "deliberating" | "advanced" if ruleset.resolve_by == "council":
             coming = _("商议结果公示后，由居民议事会表决是否实施。")
         case "deliberating" | "advanced":

@@ -42,7 +42,7 @@ APPEALED = N_(
 APPEAL_PASSED_ON = N_(
     "因扣除回避人员后议事会应到不足五人，您对提案《%(title)s》的申诉改由街道在%(until)s前代为决定。"
 )
-APPEAL_COMES = N_("提案《%(title)s》的提案人提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
+APPEAL_COMES = N_("提案《%(title)s》的提案人已提出申诉，议事会应在%(until)s前作出决定，请列入下次会议议程。")
 APPEAL_WAITS = N_("对提案《%(title)s》的申诉尚未作出决定，期限至%(until)s，请尽快召集会议。")
 APPEAL_LATE = N_("对提案《%(title)s》的申诉逾期未作决定（期限%(until)s），逾期情况已公开。")
 TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得前无法列入投票。")
@@ -60,14 +60,16 @@ POOLED = N_(
 )
 POOL_LAPSED = N_("您的提案《%(title)s》存入项目库满一年仍未纳入批次，现已终止。如有需要，可以重新提出。")
 DEFERRED = N_("提案《%(title)s》已顺延，附议保留，可转入下一批。")
-AFTER_COUNT = N_("提案《%(title)s》进入商议时，本批次表决已计票，因此顺延。附议保留，可在下一批征集时转入。")
+AFTER_COUNT = N_(
+    "提案《%(title)s》进入商议时，本批次表决已完成计票，因此顺延。附议保留，可在下一批征集时转入。"
+)
 MISSED_VOTE = N_("提案《%(title)s》未能列入本批次表决，已顺延。附议保留，可在下一批征集时转入。")
 LAPSED_DEFERRED = N_(
     "本批次已结束，顺延的提案《%(title)s》随之终止。您可在下一批征集时再次提出，原有附议保留。"
 )
 TO_CARRY = N_(
-    "您顺延的提案《%(title)s》可连同附议转入%(year)d年第%(batch)d批。请在%(until)s前到提案页办理，"
-    "或请社区工作者代办。"
+    "您的提案《%(title)s》已顺延，可连同附议转入%(year)d年第%(batch)d批。"
+    "请在%(until)s前到提案页办理，或请社区工作者代办。"
 )
 ASK_COMES = N_(
     "街道对提案《%(title)s》不予审定。议事会如需提请区里复议，应在%(until)s前表决，请列入下次会议议程。"
@@ -81,14 +83,14 @@ URGENT = N_(
 )
 CARRIED = N_("“%(title)s”已应急立项，由您经办。公示期满后开工，请提前做好准备。")
 START_NOW = N_("“%(title)s”已获准按应急项目办理，请立即安排抢修，动工前拍照，并保留票据。")
-RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
+RATIFIED = N_("议事会已追认应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会未追认应急立项“%(title)s”，本年度不得再应急立项。")
 BY_OFFICE = {
     DISTRICT_ASKED: N_(
         "因议事会应到不足五人，街道代为决定将提案《%(title)s》提请区里复议。区里作出决定后将通知您。"
     ),
     DISTRICT_NOT_ASKED: N_("因议事会应到不足五人，街道代为决定不将提案《%(title)s》提请区里复议。"),
-    RATIFIED: N_("议事会应到不足五人，由街道代为决定：追认应急立项“%(title)s”。"),
+    RATIFIED: N_("因议事会应到不足五人，街道代为决定追认应急立项“%(title)s”。"),
     NOT_RATIFIED: N_("因议事会应到不足五人，街道代为决定不追认应急立项“%(title)s”，本年度不得再应急立项。"),
 }
 OVERDUE = N_("提案《%(title)s》的%(step)s已逾期，现在也可由区里办理。")

@@ -56,7 +56,7 @@ CYCLE_CLOSED = Refusal(
     "cycle_closed", N_("本批次目前不接受提案。"), N_("请在社区主页查看当前批次和征集时间。")
 )
 TOO_MANY_DRAFTS = Refusal(
-    "too_many_drafts", N_("您已有%(most)d份草稿未提交。"), N_("请先提交或撤销其中一份，再新建草稿。")
+    "too_many_drafts", N_("您已有%(most)d份草稿未提交。"), N_("请先提交或撤回其中一份，再新建草稿。")
 )
 FIELDS_MISSING = Refusal(
     "fields_missing",
@@ -111,7 +111,7 @@ ALREADY_SECONDED = Refusal(
     "already_seconded", N_("该居民已经附议过这件提案。"), N_("每人只需附议一次，无须重复办理。")
 )
 SECONDING_OVER = Refusal(
-    "seconding_over", N_("附议已于%(until)s截止。"), N_("请在提议公开中查看该提案的结果。")
+    "seconding_over", N_("附议已于%(until)s截止。"), N_("请在“提议公开”中查看该提案的结果。")
 )
 NOT_YET_OVERDUE = Refusal(
     "not_yet_overdue",
@@ -169,7 +169,7 @@ ALREADY_CARRIED = Refusal("already_carried", N_("该提案已转入新批次。"
 NO_NEXT_CYCLE = Refusal(
     "no_next_cycle",
     N_("本社区的下一批次尚未启动。"),
-    N_("请在下一批开始征集后办理，附议将一直保留。"),
+    N_("请在下一批开始征集后办理，已有附议继续有效。"),
 )
 ASK_OVER = Refusal("ask_over", N_("提请区里复议的期限已过。"), N_("不予审定的决定已经生效。"))
 

@@ -60,7 +60,7 @@ _WITHOUT_MEETING = {
 ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议，不予审定的决定生效。")
 _VOTE_DISPUTED = Refusal(
     "vote_disputed",
-    N_("表决该提案的会议提前或改日召开，有成员对此提出意见，审定暂停。"),
+    N_("表决该提案的会议提前或改期召开，有成员对此提出质疑，审定暂停。"),
     N_("请等待纸质记录核查完毕。如表决无效，须先重新表决。"),
 )
 MOST_TEXT = 2000

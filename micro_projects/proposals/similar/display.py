@@ -49,7 +49,7 @@ def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
             similar.title,
             url,
             status,
-            _("如果是同一件事，建议直接附议该提案，更有助于促成此事。"),
+            _("如反映的是同一问题，建议直接附议该提案，以增加入选机会。"),
             _("查看全文并附议"),
             second=True,
         )

@@ -15,7 +15,7 @@ MOST = 12
 TOO_LATE = Refusal(
     "correct_too_late",
     N_("提案已初审或已办结，无法在此修改文字。"),
-    N_("商议期间可以修改文本，修改后将形成新版本，并重新出具专业意见。"),
+    N_("商议期间可以修改文本。修改后将形成新版本，须重新征求专业意见。"),
 )
 MORE_THAN_TYPING = Refusal(
     "more_than_typing",

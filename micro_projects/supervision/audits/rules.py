@@ -31,7 +31,10 @@ NO_AUDIT = Refusal("no_audit", N_("未找到该审计。"), N_("请从审计列�
 NO_SAMPLE = Refusal("no_sample", N_("未找到该次抽样。"), N_("请从审计页重新打开。"), 404)
 NO_FINDING = Refusal("no_finding", N_("该发现事项不属于本次审计。"), N_("请从审计页重新选择。"), 404)
 BACKWARDS = Refusal(
-    "backwards", N_("审计期间的起止日期颠倒，或晚于今天。"), N_("请核对起止日期，截止日期不得晚于今天。"), 422
+    "backwards",
+    N_("审计期间的开始日期晚于截止日期，或截止日期晚于今天。"),
+    N_("请核对起止日期，截止日期不得晚于今天。"),
+    422,
 )
 TERM_WRONG = Refusal(
     "term_wrong",
@@ -69,7 +72,7 @@ NEEDS_PAPER = Refusal(
 STILL_HEARING = Refusal(
     "still_hearing",
     N_("被审计单位尚未提交书面意见，征求意见期也未届满。"),
-    N_("请在%(until)s后或对方提交意见后再办理。"),
+    N_("请在%(until)s后或被审计单位提交意见后再办理。"),
 )
 HEARING_ALL = Refusal(
     "still_hearing",

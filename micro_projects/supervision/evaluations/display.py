@@ -35,7 +35,7 @@ def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
     """Prepare an evaluation round for display, with its title, status and summary sentence."""
     evaluation = one.evaluation
     number = (one.draw or one.evaluation).number  # type: ignore[union-attr]
-    title = _("启用后第二次评价") if number == 2 else _("启用后第一次评价")
+    title = _("第二次居民评价") if number == 2 else _("首次居民评价")
     if evaluation is None:
         waiting_text = (
             _("已完成抽签，届时将邀请抽中的居民评价。")
@@ -98,8 +98,8 @@ def result(made: Evaluation) -> str:
     low, high = rules.of_ten(made.yes, made.answers)
     return str(
         _(
-            "每10人中约有%(low)d至%(high)d人认为问题已解决（邀请%(asked)d人，%(answers)d人回答，"
-            "其中%(yes)d人认为已解决）。",
+            "邀请%(asked)d人，%(answers)d人回答，其中%(yes)d人认为问题已解决。"
+            "据此推算，全体受益居民中，每10人约有%(low)d至%(high)d人认为已解决。",
             low=low,
             high=high,
             asked=made.asked,

@@ -56,7 +56,7 @@ NOT_DRAWN = Refusal(
 NOBODY_TO_CALL = Refusal(
     "nobody_to_call",
     N_("当前没有需要致电的居民。"),
-    N_("未回答的居民均刚联系过或未留电话。请向未留电话的居民发放纸质问卷。"),
+    N_("未回答的居民或刚联系过，或未留电话。请向未留电话的居民发放纸质问卷。"),
 )
 NOT_YOUR_CALL = Refusal(
     "not_your_call", N_("该电话访问任务未分配给您。"), N_("请返回电话名单，由系统分配下一位居民。"), 403

@@ -73,7 +73,7 @@ class PrepareLot(Form):
         ),
     )
     number_due_at = DateTimeLocalField(
-        _l("开始录入时间"),
+        _l("号码最早录入时间"),
         [required(_l("请填写日期和时间。"))],
         format=["%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"],
         description=_l("请填写号码产生之后的时间，届时由两人分别录入。"),
@@ -175,7 +175,7 @@ class Raise(AttachmentForm):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
-    amount = MoneyField(_l("涉及金额"))
+    amount = MoneyField(_l("应追回金额"))
     office = SelectField(_l("责任方"), default=ANY_HANDLER)
     others = SelectMultipleField(
         _l("其他须分别答复的责任方"),
@@ -186,7 +186,7 @@ class Raise(AttachmentForm):
         _l("整改期限"), [Optional()], description=_l("各方最迟须于该日答复。如不填写，将按严重程度确定期限。")
     )
     hold = BooleanField(
-        _l("同时暂缓这个项目的下一笔付款"),
+        _l("同时暂缓该项目的下一笔付款"),
         description=_l("责任方答复并经您复查办结后，付款自动恢复。如您逾期未复查，付款也会恢复。"),
     )
 

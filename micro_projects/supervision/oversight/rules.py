@@ -152,7 +152,7 @@ NUMBER_KNOWN = Refusal(
 )
 NOT_SERVING = Refusal(
     "not_serving",
-    N_("您不是这个项目在任的居民监督员。"),
+    N_("您不是该项目的现任居民监督员。"),
     N_("仅本项目的监督员可以办理，其他居民可提出异议或留言。"),
     403,
 )

@@ -24,7 +24,7 @@ NO_SIZE = Refusal(
 BEFORE_REDACTION = Refusal(
     "before_redaction",
     N_("该检查点之后有内容被遮盖，据此生成的证据包将缺少遮盖记录，无法通过核对。"),
-    N_("请使用第%(least)d条及以后的检查点。如不填写，默认使用最新检查点。"),
+    N_("请使用条目数不少于%(least)d条的检查点。如不填写，默认使用最新检查点。"),
 )
 WITHHELD_MEANWHILE = Refusal(
     "withheld_meanwhile",

@@ -15,5 +15,5 @@ def describe_result_time(round_: Round) -> str:
     closes = last_minute(round_.closes_at)
     days = (round_.entering_days if round_.on_paper else 0) + (RETURN_DAYS if has_trustees(round_) else 0)
     if not days:
-        return str(_("投票于%(closes)s截止，随后就能看到结果。", closes=closes))
+        return str(_("投票于%(closes)s截止，截止后不久即可查看结果。", closes=closes))
     return str(_("投票于%(closes)s截止，结果预计在截止后%(days)d个工作日内公布。", closes=closes, days=days))

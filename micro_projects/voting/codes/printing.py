@@ -78,7 +78,7 @@ def _describe_one_vote_rule(round_: Round) -> str:
         return str(_("每户一票，任何家庭成员都可代表全家投票。截止前可重新投票，以最后一次为准。"))
     if not round_.on_web:
         return str(_("一人一票。截止前可重新投票，以最后一次为准。"))
-    return str(_("一人一票，截止前可重新投票。无论登录账号投票还是凭本码投票，均以最后一次为准。"))
+    return str(_("一人一票，截止前可重新投票。无论登录账号投票还是凭本投票码投票，均以最后一次为准。"))
 
 
 def _describe_voting_period(round_: Round, now: datetime) -> dict[str, str]:

@@ -48,7 +48,7 @@ MISTYPED = Refusal(
 )
 UNKNOWN = Refusal(
     "code_unknown",
-    N_("您输入的码不存在。"),
+    N_("您输入的激活码不存在。"),
     N_("请核对是否为本社区的投票信。如信件丢失或看不清，请带身份证到社区服务窗口重新办理。"),
     422,
 )
@@ -65,7 +65,7 @@ JOINED = Refusal(
 )
 CANCELLED = Refusal(
     "code_cancelled",
-    N_("已为您补发新的投票信，本封已作废。"),
+    N_("已为您补发新的投票信，原投票信已作废。"),
     N_("请使用最新收到的投票信。如找不到，请带身份证到社区服务窗口办理。"),
 )
 LAPSED = Refusal(
@@ -81,12 +81,12 @@ USED = Refusal(
 OTHER_LETTER = Refusal(
     "other_letter",
     N_("选票未提交。打开本页后，有人在同一浏览器中输入了另一封信的投票码。"),
-    N_("请再次输入您的码，并重新选择。"),
+    N_("请再次输入投票码或现场码，并重新选择项目。"),
 )
 TICKET_OVER = Refusal(
     "ticket_over",
     N_("操作已超时，选票未提交。"),
-    N_("请再次输入您的码，并重新选择。"),
+    N_("请再次输入投票码或现场码，并重新选择项目。"),
     403,
 )
 NO_LETTERS = Refusal(
@@ -97,7 +97,7 @@ NO_LETTERS = Refusal(
 LETTERS_OVER = Refusal(
     "letters_over",
     N_("投票已截止，无法再打印投票信。"),
-    N_("截止时间是%(closes)s。"),
+    N_("截止时间为%(closes)s。"),
 )
 NOTHING_TO_PRINT = Refusal(
     "nothing_to_print",
@@ -126,16 +126,16 @@ WRONG_HOURS = Refusal(
 BOOTH_NOT_OPEN = Refusal(
     "booth_not_open",
     N_("该投票点当前未开放。"),
-    N_("开放时间：%(starts)s到%(ends)s。"),
+    N_("开放时间为%(starts)s至%(ends)s。"),
 )
-BOOTHS_OVER = Refusal("round_closed", N_("投票已截止，无法再公布投票点。"), N_("截止时间是%(closes)s。"))
+BOOTHS_OVER = Refusal("round_closed", N_("投票已截止，无法再公布投票点。"), N_("截止时间为%(closes)s。"))
 BOOTH_TAKEN_BACK = Refusal(
     "booth_taken_back", N_("该投票点已取消，不再开放。"), N_("如仍需开放，请另行公布投票点。")
 )
 NO_VOTER = Refusal(
     "no_voter",
     N_("本轮名册中未找到该居民。"),
-    N_("请核对证件号码或户号。本轮投票以冻结选票时的名册为准。"),
+    N_("请核对证件号码或户号。本轮投票以选票冻结时的名册为准。"),
     422,
 )
 

@@ -20,7 +20,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.import_feedback import ImportPreview, build_preview
 
-_DUPLICATE_SERIAL = N_("票号和第%(other)d行重复。")
+_DUPLICATE_SERIAL = N_("票号与第%(other)d行重复。")
 
 
 @dataclass(frozen=True, slots=True)

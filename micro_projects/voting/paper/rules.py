@@ -211,7 +211,7 @@ PASSES_OPEN = Refusal(
     N_("尚有 %(count)s 人未结束录入。"),
     N_("请通知录入人在录入页面点击“结束本次录入”。如其无法到场，可在“录入进度和差异”页面代为结束。"),
 )
-NO_OPEN_PASS = Refusal("no_open_pass", N_("该人员当前未在录入选票。"), N_("请刷新页面，查看最新情况。"))
+NO_OPEN_PASS = Refusal("no_open_pass", N_("该人员没有尚未结束的录入。"), N_("请刷新页面，查看最新情况。"))
 ENTERED_ONCE = Refusal(
     "entered_once",
     N_("尚有 %(count)s 张选票仅由一人录入。"),

@@ -96,7 +96,7 @@ NO_PLACE = Refusal(
 NOT_OPEN_YET = Refusal("round_not_open", N_("投票尚未开始，选票未提交。"), N_("请在%(opens)s之后投票。"))
 ROUND_CLOSED = Refusal(
     "round_closed",
-    N_("投票已截止，本张选票未计入。"),
+    N_("投票已截止，这张选票未被计入。"),
     N_("截止时间为%(closes)s，此前投出的选票仍然有效。"),
 )
 ROUND_VOID = Refusal(
@@ -163,8 +163,8 @@ NO_FORMAT = Refusal(
 )
 NOT_OUR_TERMS = Refusal(
     "not_our_terms",
-    N_("系统无法保存文件中的计票条件（%(what)s），本轮未导入。"),
-    N_("可使用 micro-projects tally 按文件中的条件计票。"),
+    N_("系统无法保存文件中的计票设置（%(what)s），本轮未导入。"),
+    N_("可使用 micro-projects tally 按文件中的设置计票。"),
     422,
 )
 FRACTION_OF_FEN = Refusal(

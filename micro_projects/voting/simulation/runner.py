@@ -63,7 +63,7 @@ MOST_THRESHOLDS = 3
 ROUND_UNDER_WAY = Refusal(
     "round_under_way",
     N_("本社区的%(round)s正在投票或等待计票，其间无法比较计票规则。"),
-    N_("请在计票后使用，以免产生提前推算结果的嫌疑。"),
+    N_("为避免提前推算结果之嫌，请在计票后使用。"),
 )
 NOT_OF_HERE = Refusal(
     "not_of_here", N_("该轮次不存在或尚未计票。"), N_("请从列表中选择轮次，或上传文件。"), 422

@@ -36,7 +36,7 @@ NOT_A_WORD = Refusal(
 )
 TOO_FEW_WORDS = Refusal(
     "share_length",
-    N_("每份密钥有%(length)d个词，您输入了%(typed)d个。"),
+    N_("每份密钥份额有%(length)d个词，您输入了%(typed)d个。"),
     N_("请对照纸质记录，检查是否有遗漏或重复。"),
     422,
 )

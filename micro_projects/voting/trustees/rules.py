@@ -28,7 +28,7 @@ NOT_A_KEEPER = Refusal(
 SEAT_TAKEN = Refusal(
     "seat_taken",
     N_("该份额已由%(name)s领取。"),
-    N_("每个席位仅有一份密钥。如无法联系领取人，请提出作废动议，待本轮作废后重新组织投票。"),
+    N_("每个角色仅有一份密钥份额。如无法联系领取人，请提出作废动议，待本轮作废后重新组织投票。"),
     403,
 )
 ONE_SHARE = Refusal(
@@ -71,7 +71,7 @@ OPENED = Refusal(
 NOT_YOURS = Refusal(
     "another_share",
     N_("输入的密钥份额完整，但不是您在本轮保管的份额。"),
-    N_("请核对纸质记录上的投票编号和席位。"),
+    N_("请核对纸质记录上的投票编号和保管人角色。"),
     422,
 )
 RETURNED = Refusal("share_returned", N_("您的密钥份额已交回。"), N_("无需重复交回，进展见本页。"))

@@ -174,5 +174,5 @@ def test_a_test_message_goes_to_the_administrator_even_at_night(visits, cloud):
 @pytest.mark.parametrize("name", ["robot"])
 def test_group_bot_can_be_sent_a_test_message(visits, cloud):
     visits.sends("admin", "/delivery/test", 422, channel="robot")
-    assert "普通居民收不到" in visits.presses("admin", "/delivery", "/test").text
+    assert "其他居民无法接收" in visits.presses("admin", "/delivery", "/test").text
     assert (send_after(visits).state, len(cloud.messages)) == ("sent", 1)

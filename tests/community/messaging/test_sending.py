@@ -181,4 +181,4 @@ def test_failed_message_list_indicates_truncation(visits, provider, monkeypatch)
     for login, cut in (("resident02", False), ("resident03", True)):
         queue_notification(visits, login, "mail", "gone@example.cn")
         assert set(send_and_list_states(visits)) == {"given_up"}
-        assert ("只列出最新的1条。" in visits.sees("admin", "/delivery")) == cut
+        assert ("仅列出最新的1条。" in visits.sees("admin", "/delivery")) == cut

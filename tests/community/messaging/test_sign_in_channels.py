@@ -337,7 +337,7 @@ def test_download_in_wechat_offers_alternative(phone, visits):
     assert "Content-Disposition" in phone.client.get(url).headers, "scripts get the file"
     phone.client.environ_base["HTTP_ACCEPT"] = "text/html"
     assert "请用浏览器下载" in phone.client.get(url).text
-    assert "Content-Disposition" in phone.client.get(phone.follow(url, "仍在微信里打开")).headers
+    assert "Content-Disposition" in phone.client.get(phone.follow(url, "仍在微信中打开")).headers
     assert (
         "Content-Disposition"
         in visits.browser("resident02").get(url, headers={"Accept": "text/html"}).headers

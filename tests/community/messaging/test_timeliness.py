@@ -86,7 +86,7 @@ def test_future_date_counts_as_deadline(story, person, provider):
         inbox.send_notification([person], build_message(ANSWER, until={"day": "2020-01-01"}), "/past", at)
         seat_actions.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
     (text,) = deliver_and_list_sms(story, provider)
-    assert "您的议事会任期" in text
+    assert "您的议事会成员任期" in text
 
 
 def test_author_is_notified_of_required_answer_without_deadline(story, person, provider):

@@ -52,7 +52,7 @@ def read_printed_minutes(client: Client, council: Council) -> str:
 
 def test_pages_and_print_lead_with_the_decisions(proposal_url: str, council: Council, client: Client) -> None:
     decisions = client.get(proposal_url).text.split('id="decisions"')[1].split("</section>")[0]
-    for expected in ("未通过", "赞成4票，反对11票，弃权1票", "赞成达到9票", REASON):
+    for expected in ("未通过", "赞成4票，反对11票，弃权1票", "通过需9票赞成", REASON):
         assert expected in decisions
     for url in ("/c/FT-LH/sessions", f"/sessions/{council.code}", f"/sessions/{council.code}/minutes"):
         unfolded = client.get(url).text.split('class="record-fold"')[0]

@@ -241,5 +241,5 @@ def test_notice_leads_to_the_report_form_of_each_proposal_that_it_prints(story: 
     choice = reader.follow("/notices/FT-LH-2026-D1", "举报不当内容")
     for proposal in (rejected, passed):
         assert f"/words/proposal.{proposal.id}/report" in reader.follow(choice, proposal.title).html
-    reader.follow("/notices/FT-LH-2026-C1", "举报不当内容", "张贴的照片")
+    reader.follow("/notices/FT-LH-2026-C1", "举报不当内容", "公示张贴照片")
     reader.open("/words/on/notice/FT-LH-2026-D9", 404)

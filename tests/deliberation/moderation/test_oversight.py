@@ -115,6 +115,6 @@ def test_a_redacted_finding_stays_readable_and_its_addressees_cannot_keep_it_red
     draft = ZipFile(BytesIO(CorrectionForms(works).read("/reports/FT-LH/2026/audit.docx", "auditor").file))
     assert "可在该发现事项的页面查看" in draft.read("word/document.xml").decode()
     pages.presses("moderator", review, "/decide", outcome="keep", reason="属于监督意见。")
-    assert "不能由您驳回" in pages.presses("officer2", redaction, "/decide", 403, upheld="no").text
+    assert "不得驳回" in pages.presses("officer2", redaction, "/decide", 403, upheld="no").text
     pages.presses("officer2", redaction, "/decide", upheld="yes")
     assert FACT in pages.sees("", page)

@@ -57,7 +57,7 @@ def test_reported_content_is_hidden_and_restored(story: Story, client: Client) -
     assert long.status_code == 422
     assert "长" * 501 in long.text
     assert client.post(report, data={"ground": "personal", "text": "有 <b>电话</b>"}).status_code == 303
-    assert "已经收到您的举报" in client.get(report).text
+    assert "已收到您的举报" in client.get(report).text
     assert client.post(report, data={"ground": "personal", "text": "再报"}).status_code == 409
     review = f"/words/reviews/{db.session.scalars(sa.select(ModerationReview.token)).one()}"
     assert "有 &lt;b&gt;" not in client.get(review).text  # how it stands; not the reports
@@ -98,7 +98,7 @@ def test_reported_content_is_hidden_and_restored(story: Story, client: Client) -
     assert client.post(f"{review}/decide-appeal", data=again).status_code == 303
     client.post("/sign-out")
     assert BAD in client.get(f"/proposals/{code}/discussion").text
-    assert "申诉成立，已经恢复" in client.get("/c/FT-LH/words").text
+    assert "申诉成立，已恢复显示" in client.get("/c/FT-LH/words").text
     assert "处理人员和审计人员已查看 1 次" in client.get("/c/FT-LH/words").text
 
 

@@ -37,11 +37,11 @@ def read_pages_and_sheet(app):
 def test_pages_and_sheet_give_fifteen_days_that_restart_after_a_late_posting(inside, clock, founded):
     opened(founded, clock.now(), Ruleset(posting_photo_optional=True))
     texts = read_pages_and_sheet(inside)
-    assert all("张贴保留到2026年3月18日" in text for text in texts)
+    assert all("须张贴至2026年3月18日" in text for text in texts)
     assert "公示截止：2026年3月9日" in texts[-1]
     clock.forward(timedelta(days=3))
     Person(inside, "worker1").press(f"{NOTICE}/report", "登记已张贴并公开", board="东门")
-    assert all("张贴保留到2026年3月21日" in text for text in read_pages_and_sheet(inside))
+    assert all("须张贴至2026年3月21日" in text for text in read_pages_and_sheet(inside))
 
 
 @pytest.mark.parametrize(("optional", "status"), [(True, 200), (False, 422)])

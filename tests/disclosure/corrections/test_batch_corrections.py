@@ -108,7 +108,7 @@ def test_changed_meaning_needs_a_second_person_and_restarts_the_notice(batch, fo
     notice = latest_notice(proposal, "D1")
     ends_at = notice.ends_at
     batch.go_to(ends_at - timedelta(hours=5))
-    with pytest.raises(Stuck, match="不能只改公示"):
+    with pytest.raises(Stuck, match="不能仅在公示"):
         forms.correct("officer", notice.code, "notice", {"summary": "提议公开：2026年度共收到9件提案。"})
     forms.correct("officer", notice.code, "notice", {REASON: "未询价。"})
     assert (
@@ -339,7 +339,7 @@ def test_hidden_proposal_is_described_by_two_people_before_money_is_spent(batch,
     batch.approve(proposal)
     project = project_queries.project(code)
     assert parties.holds(project)
-    with pytest.raises(Stuck, match="补写公开说明以前"):
+    with pytest.raises(Stuck, match="补写公开说明前"):
         forms.sign_in("officer").submit(f"/projects/{code}/procure", text="办一场活动")
     assert f"/corrections/{code}/description/1" in forms.read("/desk", "worker1").html
     texts = {"title": "邻里联谊活动", "wish": "为老年居民办一场联谊。", "location": "党群服务中心二楼"}

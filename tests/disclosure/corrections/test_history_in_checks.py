@@ -28,7 +28,7 @@ from support.plain_sql import assert_sql_rejected
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
-MARK = "疑点来自更正前的内容"
+MARK = "疑点针对更正前的内容"
 
 
 @pytest.fixture

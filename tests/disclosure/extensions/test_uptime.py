@@ -126,7 +126,7 @@ def test_uptime_page_counts_outages_beyond_list_limit(beat, client):
         beat(6)
     page = client.get("/uptime").text
     assert re.search(r"故障次数\D*103\b|\b103\D*故障次数", page)
-    assert "只列出最新的100条。" in page
+    assert "仅列出最新的100条。" in page
 
 
 def test_probe_succeeds_against_running_server(live_server):

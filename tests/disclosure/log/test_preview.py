@@ -98,7 +98,7 @@ def test_input_changed_after_preview_is_previewed_again(case, reader):
     sign_in(reader, case.handler)
     _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     page, second = parse_preview(reader.post(form.action, data={**form.values, "answer": "另一份答复。"}))
-    assert "要公开的内容有变化" in page.text
+    assert "拟公开的内容有变化" in page.text
     assert "另一份答复。" in page.text
     assert second.values[SEEN] != form.values[SEEN]
     assert db.session.scalars(select(Objection.state)).all() == ["acknowledged"]
@@ -111,7 +111,7 @@ def test_state_changed_after_preview_is_previewed_again(case, reader):
     _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     case.clock.forward(timedelta(days=1))
     page, second = parse_preview(reader.post(form.action, data=form.values))
-    assert "要公开的内容有变化" in page.text
+    assert "拟公开的内容有变化" in page.text
     assert reader.post(second.action, data=second.values).status_code == 303
 
 

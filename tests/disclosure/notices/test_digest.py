@@ -11,7 +11,7 @@ REFUSED = {"proposal": "A-1", "outcome": "screened_out", "reason": WITHHELD, "te
 WINNER = {"code": "A-2", "title": "扶手", "cost": 500_00, "funded": True, "votes": 9}
 CONTRACTOR = {"name": "青禾公司"}
 HEADLINES = [
-    ("C1", {"pack": {}}, "本批的资金、规则和日程已经公布"),
+    ("C1", {"pack": {}}, "本批次的资金、规则和日程已公布"),
     ("D1", {"proposals": [REFUSED, PASSED]}, "2件提案中，1件通过初审"),
     ("D2", {"proposals": [{"proposal": "A-2"}]}, "1件提案经商议交付表决"),
     ("D3", {"projects": [WINNER, WINNER | {"funded": False}]}, "1个项目入选，合计¥500.00"),
@@ -19,7 +19,7 @@ HEADLINES = [
     ("D3", {"proposals": [PASSED], "supplement": "fact"}, "补充公示1件提案"),
     ("E1", {"contractor": CONTRACTOR, "fen": 500_00}, "青禾公司中选，金额¥500.00"),
     ("E2", {"percent": 0}, "已核实的进度为0%"),
-    ("E3", {"checks": []}, "项目通过了验收"),
+    ("E3", {"checks": []}, "项目已通过验收"),
     ("E4", {"paid": 500_00}, "决算完成，已拨付¥500.00"),
     ("E5", {"answers": 14, "yes": 0}, "14人作答，其中0人认为问题已解决"),
     ("E5", {"answers": 3}, "作答人数过少，暂无法得出结论"),
@@ -27,7 +27,7 @@ HEADLINES = [
     ("E6", {"fen": 0}, "合同变更，金额不变"),
     ("E7", {"contractor": CONTRACTOR, "months": 6}, "青禾公司被暂停承接项目6个月"),
     ("E8", {"estimate": 500_00}, "按应急项目办理，估算¥500.00"),
-    ("E9", {"imported": []}, "已有项目经审核，同意导入"),
+    ("E9", {"imported": []}, "既有项目已通过审核，准予导入"),
 ]
 
 

@@ -291,7 +291,7 @@ def test_a_step_refused_after_the_period_names_the_release_time(d1):
     assert "公示尚未结束" in explain()
     d1.at("2026-03-10T08:00:00+08:00")
     assert re.search(
-        "公示期已满.*核对意见箱后，最早.*3月10日 周二 12:00生效.*3月12日 周四 12:00生效", explain()
+        "公示期已满.*核对意见箱，公示最早.*3月10日 周二 12:00生效.*3月12日 周四 12:00生效", explain()
     )
     confirm(d1)
     assert re.search("公示期已满(?:(?!</p>).)*3月10日 周二 12:00自动生效", explain())

@@ -384,7 +384,7 @@ def test_printout_with_outdated_deadline_is_replaced(story, client) -> None:
     form = {"board": "三号楼公告栏", "photo": photo(), "photo_alt": "公告栏上的公示"}
     assert client.post(f"/notices/{code}/report", data=form).status_code == 303  # late: the period runs anew
     assert "须换贴新公示" in client.get(f"/notices/{code}").text
-    assert "请撤下旧件并换贴" in client.get("/desk").text
+    assert "请撤下原公示并重新张贴" in client.get("/desk").text
     assert print_all(story) == 1
     sheet = client.get(ADDRESS["a4"].format(code))
     assert hashlib.sha256(sheet.data).digest() != first
@@ -484,10 +484,10 @@ def test_once_the_holidays_are_entered_a_new_sheet_does_not_call_the_calendar_pr
     story.at("2027-02-03T09:00+08:00")
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
-    assert "工作日历未最后确定" in read(client.get(ADDRESS["a4"].format(code)).data)
+    assert "工作日历尚未最终确定" in read(client.get(ADDRESS["a4"].format(code)).data)
     holidays.last_day_off(story.notice(code).ends_at)
     story.tick()
     print_all(story)
     sheet = read(client.get(ADDRESS["a4"].format(code)).data)
     assert "截止时间已顺延" in sheet
-    assert "工作日历未最后确定" not in sheet
+    assert "工作日历尚未最终确定" not in sheet

@@ -64,7 +64,7 @@ def test_failed_item_is_rectified_and_project_accepted_over_http(works: Works, c
     assert "扶手松动" in page
     people.get(f"{base}/items/1/mend")
     people.post(f"{base}/items/1/mend", photo=True, text="已加固")
-    assert "如仍不合格，再次整改期限（工作日）" in people.as_(SUPERVISOR).get(f"{base}/items/1/again")
+    assert "再次整改期限（工作日，仍不合格时填写）" in people.as_(SUPERVISOR).get(f"{base}/items/1/again")
     people.post(f"{base}/items/1/again", passed="yes", days="3")
     assert works.project.state == "acceptance"
     page = people.as_("resident10").get(base)

@@ -63,7 +63,7 @@ def test_draft_account_pauses_and_keeps_original_penalty(
         reply_actions.dispute(works.as_("contractor1"), works.project, {"delay": "有五天停电"}, now)
     works.pass_days(30)
     account = pages.read("contractor1", "/account")
-    assert "重新验收的公示期满后继续核对" in account
+    assert "重新验收的公示期满后，继续核对" in account
     assert "待承接单位核对" not in account
     works.accepted().settled()
     assert funds_queries.total(works.project.id, "penalty") == Money.yuan(80)

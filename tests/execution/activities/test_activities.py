@@ -170,7 +170,7 @@ def test_changes_keep_places_and_reach_participants_and_calendar(works, forms):
     assert after["DTSTART"].dt.date() - before["DTSTART"].dt.date() == timedelta(days=2)
     assert [count_notifications(login, "改至") for login in (ANNA, BO, CHEN)] == [1, 1, 0]
     forms.submit("worker1", LIST, action="/remove")
-    assert count_notifications(ANNA, "取消了您") == 1
+    assert count_notifications(ANNA, "取消您") == 1
     assert "名额已满" in forms.open(ANNA, FIRST).text
 
     forms.submit("worker1", f"{FIRST}/cancel", reason="老师生病")
@@ -266,7 +266,7 @@ def test_attendance_fills_the_report_under_rules_without_session_records(inside,
     works.clock.forward(timedelta(days=1))
     tick_everybody(works, activity)
     form = ProjectForms(works).open("contractor1", "/milestones/1/deliver").form("/deliver")
-    assert form.values["text"].strip() == "至今有1场活动签到，共2人次。"
+    assert form.values["text"].strip() == "至目前，已有1场活动登记签到，共2人次。"
 
 
 def test_preview_shows_the_start_before_the_end(works, forms):

@@ -125,7 +125,7 @@ def test_renamed_contractor_must_reenter_account_before_payment(bank: Bank) -> N
     with begin_write() as now:
         contractor_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
     assert "当前没有可支付的款项" in visits.sees("finance", "/c/FT-LH/bank/orders/new")
-    assert "填写单位的收款账户" in visits.sees("contractor1", "/desk")
+    assert "填写本单位收款账户" in visits.sees("contractor1", "/desk")
     assert "款项将付至尾号" not in visits.sees("contractor1", "/contractor/account")
     visits.sends("contractor1", "/contractor/account", holder=new, bank=BANK, number=NUMBERS[1])
     assert "冒名更换账户" in visits.sees("finance", f"/contractors/{credit(1)}/account")

@@ -48,7 +48,7 @@ def test_payment_flow_from_account_entry_to_receipt(bank: Bank, client: Client) 
     bank.to_execution().paid("advance", 4_000)
     payment = f"/projects/{bank.code}/payments/1"
     contractor = signed_in(client, "contractor1")
-    assert "填写单位的收款账户" in text(contractor, "/desk")
+    assert "填写本单位收款账户" in text(contractor, "/desk")
     account = {"holder": name(1), "bank": "建设银行青禾支行", "number": NUMBERS[1], "bank_code": ""}
     assert contractor.post("/contractor/account", data=account | {"holder": "张三"}).status_code == 422
     assert contractor.post("/contractor/account", data=account).status_code == 303
@@ -199,7 +199,7 @@ def test_stale_form_cannot_reject_newer_account(bank: Bank, client: Client) -> N
     form = people.follow("/desk", "回拨电话", "核实不通过")
     message = "尾号2222的账户未通过核实电话没有人接"
     assert message in people.send(form, reason="电话没有人接").text
-    assert message in people.as_("contractor1").follow("/desk", "填写单位的收款账户").text
+    assert message in people.as_("contractor1").follow("/desk", "填写本单位收款账户").text
     bank.entered()
     assert "未通过核实" not in people.get("/contractor/account")
 

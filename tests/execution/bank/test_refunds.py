@@ -140,7 +140,7 @@ def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     )
     assert (description.state, description.what) == (
         "款项退回",
-        f"退给出资方的款项（{line.code}）被退回账户，请认定",
+        f"退给出资方的款项（{line.code}）已被退回付款账户，请核对认定",
     )
     before = difference_queries.comparison(cycle)
     assert [difference.amount for difference in before.not_in_ledger] == [Money.yuan(400)]

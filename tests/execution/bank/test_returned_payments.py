@@ -125,13 +125,13 @@ def test_no_receipt_request_for_payment_returned_in_same_statement(bank: Bank) -
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, text=f"退汇 {bank.code}-P1")], OPENING))
     notifications = ProjectPages(bank).letters("contractor1")
     assert "已退回付款账户" in notifications
-    assert "请确认收款" not in notifications
+    assert "确认收款" not in notifications
 
 
 def test_no_receipt_request_for_reversed_payment(bank: Bank) -> None:
     out = Entry(bank.paid_advance().taken_back().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out], OPENING))
-    assert "请确认收款" not in ProjectPages(bank).letters("contractor1")
+    assert "确认收款" not in ProjectPages(bank).letters("contractor1")
 
 
 @pytest.mark.parametrize("is_confirmed", [False, True])
@@ -144,7 +144,7 @@ def test_rematching_does_not_repeat_receipt_request(bank: Bank, is_confirmed: bo
     people.sends("finance", f"{line}/undo", reason="对错了")
     (key,) = re.findall(r'value="([^"]+:[0-9]+)"', people.opens("finance", line).html)
     people.sends("finance", line, what=key, reason="没有对错")
-    assert count_notifications("contractor1", "请确认收款") == 1
+    assert count_notifications("contractor1", "确认收款") == 1
 
 
 def test_receipt_above_reclaimed_amount_is_treated_as_return(bank: Bank) -> None:

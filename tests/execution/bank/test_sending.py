@@ -134,14 +134,14 @@ def test_unmatched_grant_on_both_sides_is_one_difference(clock):
 def test_the_board_says_who_must_enter_the_account_that_a_payment_waits_for(bank):
     bank.to_execution().paid("advance", 4_000)
     visits = Visits(bank.app, bank.clock)
-    assert "填写单位的收款账户" in visits.sees("worker1", "/board/FT-LH")
-    assert "填写单位的收款账户" not in visits.sees("resident01", "/c/FT-LH/2026")
+    assert "填写本单位收款账户" in visits.sees("worker1", "/board/FT-LH")
+    assert "填写本单位收款账户" not in visits.sees("resident01", "/c/FT-LH/2026")
 
 
 def test_advance_can_be_repaid_only_once_it_was_sent(bank):
     pages = ProjectPages(bank.paid_advance().replaced())
     for amount in ("", "1000"):
-        assert "无法登记收回" in pages.press("finance", "/reclaim", 409, amount=amount)
+        assert "无法登记为已收回" in pages.press("finance", "/reclaim", 409, amount=amount)
     assert read_figures(bank) == {"paid": 400_000, "unsent": 400_000}
     pages.press("finance", "/payments/1/sent", sent_via="transfer")
     pages.press("finance", "/reclaim", amount="1000")

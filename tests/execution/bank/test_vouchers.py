@@ -87,7 +87,7 @@ def test_payment_budget_codes_persist_and_default_for_next_of_same_kind(bank: Ba
     first = f"/projects/{bank.code}/payments/1"
     assert "沿用本年度拨款的科目" in people.get(first)
     people.post(f"{first}/codes", **CODES | {"economic": "50306"})
-    assert "本笔科目为单独填写" in people.get(first)
+    assert "本笔付款的预算科目已单独填写" in people.get(first)
     people.as_("worker1").post(f"{first}/verify")
     people.as_("finance").post(f"{first}/release")
     bank.requested("advance", 2_000, invoice="2")

@@ -211,7 +211,7 @@ def test_admin_is_notified_when_nobody_can_confirm_representative(
     with begin_write() as now:
         contractor = queries.contractor(credit(1))
         representative_actions.propose(works.as_("officer"), contractor, "resident10", "原经办人离职", now)
-    assert ["增设一位" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]
+    assert ["增设一名财务人员" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]
 
 
 @pytest.mark.each_database

@@ -58,7 +58,7 @@ def test_only_work_defects_qualify_for_third_party_repair(works: Works, pages: P
     works.pass_days(20)
     page = pages.opens("officer", "/warranty")
     assert "尚有2件未办结" in page.text
-    assert "前修好" not in page.text
+    assert "前修复" not in page.text
     assert "/warranty/mend" not in page.html
     assert [get_repair_refusal_code(works, finding) for finding in others] == ["no_such_defect"] * 2
 

@@ -98,7 +98,7 @@ def test_ineligible_people_cannot_be_proposed_as_representative(works: Works, vi
     for login, status, why in (
         ("nobody", 422, "该账号不存在"),
         ("worker1", 422, "没有承接单位岗位"),
-        ("contractor2", 422, "已经是一家单位的经办人"),
+        ("contractor2", 422, "已担任某家单位的经办人"),
         ("resident01", 422, "提案人、监督员"),
         (SUPERVISOR, 422, "提案人、监督员"),
         ("officer", 403, "即为新经办人"),
@@ -117,7 +117,7 @@ def test_stale_or_no_longer_eligible_representative_change_is_rejected(works: Wo
     visits.presses("finance", seen, "/confirm", 409)
     visits.sends("officer2", f"{PAGE}/confirm", 403)
     works.registered(3)
-    assert "已经是一家单位的经办人" in visits.presses("finance", PAGE, "/confirm", 422).text
+    assert "已担任某家单位的经办人" in visits.presses("finance", PAGE, "/confirm", 422).text
     visits.presses("finance", PAGE, "/decline")
     assert get_representative_id() == works.as_("contractor1").id
 

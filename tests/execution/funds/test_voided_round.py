@@ -317,7 +317,7 @@ def test_revote_is_not_announced_while_budget_is_uncertain(year: VotingScenario,
     year.pass_days(1)
     messages = " ".join(db.session.scalars(select(Notification.msgid).union(select(Announcement.msgid))))
     assert "是否重新表决，确定后将另行通知" in messages
-    assert "会重新交由居民投票" not in messages
+    assert "重新交由居民投票" not in messages
     assert "重新投票开始时" not in messages
 
 

@@ -103,7 +103,7 @@ def leave_debt(works):
 def test_account_covers_both_batches_and_lists_the_debt(works, tmp_path):
     add_batch(leave_debt(works), 181_254_33)
     before = read(works, f"{YEAR}/batches")
-    assert "第1批“修坡道”尚待申请付款，或预付款尚待退回、撤回2026年第2批提案征集至" in before
+    assert "第1批“修坡道”尚待申请付款，或有预付款尚待退回或撤回2026年第2批提案征集至" in before
     assert "修坡道：欠款¥16,500.00" in before
     end_batches(works)
     assert "均无待办事项" in read(works, f"{YEAR}/batches")

@@ -64,7 +64,7 @@ def test_project_is_imported_and_listed_after_mapping_unknown_community(client, 
 def test_staff_import_only_into_their_own_community(client):
     sign_in(client, "worker1")
     other = write_ledger(FINISHED.replace("莲花", "香梅")).decode()
-    assert "与您有权导入的社区均不匹配" in client.post(f"{URL}/confirm", data={"pasted": other}).text
+    assert "不在您有权导入的社区之列" in client.post(f"{URL}/confirm", data={"pasted": other}).text
 
 
 def test_a_changed_line_is_imported_only_after_withdrawal(client):

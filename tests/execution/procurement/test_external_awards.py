@@ -90,7 +90,7 @@ def test_one_form_records_the_bidders_and_posts_a_notice_marked_as_not_sealed(wo
     scan_url = submit_form(works).link("/1920")
     page = forms.open("", "/procurement").text
     assert all(text in page for text in ("何大力中选", "远山建设", "比价表7号", "未经本系统密封"))
-    assert "核对回执" not in page
+    assert "核对的回执" not in page
     visitor = forms.sign_in("")
     assert "未经本系统密封" in visitor.get(f"/notices/{works.code}-E1").text
     assert visitor.client.get(scan_url).status_code != 200

@@ -34,7 +34,7 @@ def test_budget_increase_allows_one_more_invitation(works: Works, pages: Project
     works.born().registered().procuring().opened()
     pages.press("officer", "/reinvite")
     works.opened()
-    assert "已经邀请过两次" in pages.read("officer", "/procurement")
+    assert "已邀请报价两次" in pages.read("officer", "/procurement")
     pages.press("worker1", "/rescope", amount="3000", reason="没有单位愿意做，追加")
     pages.carried()
     with begin_write() as now:
@@ -44,7 +44,7 @@ def test_budget_increase_allows_one_more_invitation(works: Works, pages: Project
     pages.press("officer", "/reinvite")
     works.opened()
     assert "/reinvite" not in pages.opens("officer", "/procurement").html
-    assert "不得第三次邀请" in pages.press("officer", "/reinvite", 409)
+    assert "不得再次邀请" in pages.press("officer", "/reinvite", 409)
 
 
 def test_suspended_contractor_is_not_invited_to_quote(works: Works, pages: ProjectPages) -> None:
@@ -82,7 +82,7 @@ def test_award_is_cancelled_if_contractor_is_suspended_before_signing(
     works.pass_days(14)
     works.pass_days(0)
     assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
-    assert "被暂停承接，取消中选" in pages.read("", "/procurement")
+    assert "因被暂停承接，取消中选资格" in pages.read("", "/procurement")
     assert "在签合同前被暂停承接" in pages.letters("contractor1")
     assert ("不涉及后续步骤" in Visits(works.app, works.clock).sees("", f"/notices/{new}-E1")) is on_notice
     works.awarded("contractor3").contracted()

@@ -154,7 +154,7 @@ def test_procurement_pages_stay_within_query_budget(works: Works, client: Client
 def test_contract_form_is_prefilled_and_printable_before_signing(works: Works, client: Client) -> None:
     works.born(Money.yuan(40_000), "works").registered().procuring().quoted(contractor1=30_000).awarded()
     base = f"/projects/{works.code}"
-    assert "公示期满后签合同" in page(client, base)
+    assert "公示期满后签订合同" in page(client, base)
     sign_in(client, "officer")
     form = page(client, f"{base}/contract")
     assert "进场，材料检验合格" in form
@@ -195,5 +195,5 @@ def test_invitation_form_is_prefilled_with_text_and_opening_time(works: Works, c
     works.born()
     sign_in(client, "officer")
     form = page(client, f"/projects/{works.code}/procure")
-    assert "按规则只向一家询价" in form
+    assert "按规定可只向一家单位询价" in form
     assert 'T10:00"' in form

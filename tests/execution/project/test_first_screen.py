@@ -70,9 +70,9 @@ def test_rating_is_offered_until_the_reader_has_answered(inside, clock, founded)
 
 
 def test_a_service_is_described_without_the_words_of_a_building_site(works):
-    assert read_headline(works.born(kind="service")) == "已经立项，正在准备"
+    assert read_headline(works.born(kind="service")) == "已立项，正在筹备"
     works.registered().procuring().quoted().awarded().contracted().executing()
-    assert read_headline(works).startswith("已经开始，计划")
+    assert read_headline(works).startswith("已开始实施，计划")
     visits = Visits(works.app, works.clock)
     for tail in ("", "/plan", "/account", "/procurement", "/supervise"):
         assert re.findall("[开完施]工|工期|进场", visits.sees("", f"/projects/{works.code}{tail}")) == [], (

@@ -96,7 +96,7 @@ def test_late_procedural_objection_voids_its_own_invitation(
     if again:
         pages.press("officer", "/award", contractor=get_contractor(works, 2).id, reason="次低")
     decide_objection(works, late, "procedure")
-    assert "这次邀请的报价已经作废" in pages.read("", "/procurement")
+    assert "本次邀请的报价已作废" in pages.read("", "/procurement")
     assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
 
 

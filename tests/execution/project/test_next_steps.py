@@ -134,7 +134,7 @@ def test_pages_show_a_waiver_and_a_deadline_missed_before_an_extension(works, pa
     pages.press("officer", "/variation")
     step = load_steps(works)["project.deliver"]
     assert step.missed == missed < works.now < step.due
-    assert "已超过原期限" in pages.read("")
+    assert "已超过原定期限" in pages.read("")
 
 
 def test_award_form_offers_only_bidders_that_can_win(works, pages):

@@ -104,10 +104,10 @@ def test_reinvitation_is_offered_once_and_invalid_contract_is_not_printed(
 ) -> None:
     works.born().registered().procuring().quoted()
     people, base = PageNavigator(client), f"/projects/{works.code}"
-    people.send(people.as_("officer").follow(base, "看报价", "再邀请一次"), text="再问一次")
+    people.send(people.as_("officer").follow(base, "看报价", "再次邀请报价"), text="再问一次")
     assert len(published_facts("project.invite")) == 2
     works.quoted()
-    assert "再邀请一次" not in people.as_("officer").follow(base, "看报价").text
+    assert "再次邀请报价" not in people.as_("officer").follow(base, "看报价").text
 
     works.awarded()
     page, text = people.as_("officer").follow(base, "签订合同"), f"{base}/contract/text"

@@ -123,7 +123,7 @@ def test_provider_is_sent_to_the_private_field_for_a_sheet(works, forms):
     fields = {f"lines-0-{name}": value for name, value in line.items()}
     forms.submit("contractor1", "/milestones/1/deliver", tuple(SHEET), text="办了一场。", **fields)
     page = forms.open(SUPERVISOR, "/milestones/1/inspect").text
-    assert "1场附有签到表" in page
+    assert "1场活动附有签到表" in page
     assert "超过本社区名册总人数" in page
 
 

@@ -81,7 +81,7 @@ def test_third_party_repair_is_paid_from_retention(works: Works, client: Client)
     form = people.get(f"{base}/warranty/mend")
     for name in ("defect", "firm"):
         order[name] = choices(form, name)[-1]
-    assert "这样的金额" in people.post(f"{base}/warranty/mend", 422, **order)
+    assert "最多保留两位小数" in people.post(f"{base}/warranty/mend", 422, **order)
     order["amount"] = "100"
     assert "前自行修复" in people.post(f"{base}/warranty/mend", 409, **order)
     works.pass_days(20)
@@ -123,5 +123,5 @@ def test_repair_contractor_is_reminded_and_order_expires_after_90_days(
     assert reminder not in pages.letters("contractor1")
     works.pass_days(1)
     assert "mend" not in pages.waits()
-    assert "90天内未就项目" in pages.letters("contractor2")
+    assert "90天内就项目" in pages.letters("contractor2")
     assert performance_records.records([contractor_id])[contractor_id].late == late

@@ -227,7 +227,7 @@ def test_unreviewed_need_escalates_to_committee_which_can_decline_it(visits: Vis
     visits.sees("", url, 404)
     for _ in range(5):
         register_need(visits)
-    assert "尚有5项需求未办结" in visits.sends(
+    assert "尚有5项需求尚未办结" in visits.sends(
         "resident05", "/c/FT-LH/needs/new", 409, category="care", text="x"
     )
     visits.sends("neighbour01", "/c/FT-LH/needs/new", 403, category="care", text=NEED_TEXT)
@@ -392,7 +392,7 @@ def test_renewed_partner_is_listed_once_and_keeps_rota_position(visits: Visits, 
         visits.days(days)
         table, _, assembly = (
             visits.sees("", "/c/FT-LH/exchange")
-            .partition("签约单位（居民确认数含工作人员代答的数量）")[2]
+            .partition("签约单位（居民确认数含工作人员代为确认的数量）")[2]
             .partition("半年会议")
         )
         assert (table.count("福田理发店"), table.count(" 1 1 "), assembly) == (1, 1, before)

@@ -35,7 +35,7 @@ def test_resident_is_told_of_a_staff_answer_and_replaces_it(visits, by_staff, ow
     assert [step.people for step in list_steps(visits)] == [frozenset()]  # the board names no resident
     page = visits.presses("worker1", url, "/reply", done=by_staff).text
     assert ("工作人员代居民回答" in page, "居民已确认完成" in page) == (True, False)
-    assert "工作人员已代您回答" in visits.sees("resident05", "/letters")
+    assert "工作人员已代您反馈" in visits.sees("resident05", "/letters")
     assert result in visits.presses("resident05", url, "/reply", done=own).text
     visits.sends("worker1", f"{url}/reply", 409, done="3")
 

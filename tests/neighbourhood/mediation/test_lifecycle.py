@@ -73,7 +73,7 @@ def create_signed_agreement(visits: Visits) -> str:
         visits.sends(who, f"{url}/agreement/answer", answer="yes")
     page = visits.sees("resident05", url)
     assert "双方已签署协议" in page
-    assert "向法院申请确认" in page
+    assert "向法院申请司法确认" in page
     return url
 
 

@@ -38,9 +38,11 @@ def test_reporter_is_told_of_a_staff_reply_and_replaces_it(here, by_staff, own, 
     url = f"/matters/{report.code}"
     assert [step.people for step in list_steps(visits)] == [frozenset()]  # the board names no reporter
     visits.sends("worker1", f"{url}/reply", resident=entry.code, solved=by_staff, text="还不亮")
-    assert "由工作人员代填" in visits.sees("", url)
+    assert "由工作人员代为填" in visits.sees("", url)
     assert "工作人员已代您确认" in visits.sees("resident05", "/letters")
-    assert "由工作人员代填" not in visits.presses("resident05", url, "/reply", solved=own, text="还不亮").text
+    assert (
+        "由工作人员代为填" not in visits.presses("resident05", url, "/reply", solved=own, text="还不亮").text
+    )
     assert (here.read(report).state, findings()) == (state, [])
 
 

@@ -49,7 +49,7 @@ def test_report_in_traditional_characters_is_routed_and_shown_unchanged(here, vi
 @pytest.mark.parametrize("text", ["电线漏电，有危险", "電線漏電，有危險"])
 def test_hazard_wording_prompts_reporter_to_confirm_danger(here, visits, text):
     page = visits.sends("resident05", NEW, 422, text=text)
-    assert "现在有危险吗" in page
+    assert "目前是否有危险？" in page
     assert "火警 119" in page
     assert load(report(visits, text=text, dangerous="yes")).due_at == due_after(here.now, 1)
     assert load(report(visits, text=text, dangerous="no")).topic == "other"

@@ -113,7 +113,7 @@ def test_lists_show_cancelled_urgent_order_as_void_instead_of_withdrawn(
 
 def test_urgent_order_is_excluded_from_received_count_but_noted_in_indicators(born, client) -> None:
     page = text(client.get("/c/FT-LH/2026/proposals"))
-    assert ("一共收到 0 件提案" in page, "应急立项（1）" in page) == (True, True)
+    assert ("共收到 0 件提案" in page, "应急立项（1）" in page) == (True, True)
     assert "含街道应急立项的项目" in text(client.get("/c/FT-LH/2026/indicators"))
 
 

@@ -270,7 +270,7 @@ def test_condition_pages_record_withdraw_and_show_commitments(story: Story, clie
     assert "已收回" in page
     assert "王某某" not in page
     assert "尚有 3 项未具备" in page
-    assert "列入投票尚缺的条件" in client.get(url).text
+    assert "列入投票前须补齐的条件" in client.get(url).text
     assert client.get("/c/FT-LH/2026/conditions").status_code == 200
     assert client.post(f"{url}/conditions/consent", data=filled).status_code == 403
 

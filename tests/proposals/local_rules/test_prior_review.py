@@ -156,10 +156,10 @@ def test_returned_proposal_is_not_described_as_failing_screening(batch):
     for url in (notice, "/me", "/c/FT-LH/2026"):
         page = batch.read("resident01", url)
         assert "前置审议退回" in page, url
-        assert "初审未通过" not in page.replace("初审未通过的可申诉", ""), url  # a rule, not its status
+        assert "初审未通过" not in page.replace("初审未通过的，可申诉", ""), url  # a rule, not its status
     batch.send("resident01", f"/proposals/{tea.code}/appeal", text="茶话会与管网无关。")
     assert "》的申诉已收到" in batch.read("resident01", "/letters")
-    assert "的提案人提出申诉" in batch.read("moderator", "/letters")
+    assert "的提案人已提出申诉" in batch.read("moderator", "/letters")
     assert "申诉成立" not in batch.read("resident01", PAGE)
     batch.carry_all()
     assert "申诉成立" in batch.read("resident01", PAGE)

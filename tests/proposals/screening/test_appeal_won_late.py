@@ -49,7 +49,7 @@ def test_appeal_won_after_count_defers_proposal_and_notifies_author(story: Story
     assert ("计票时，提案尚未列入投票，因此顺延" in page, "尚缺：" in page) == (True, False)
     client.post("/sign-in", data={"login": "resident20", "password": PASSWORD})
     inbox_text = client.get("/letters").text
-    assert ("已计票，因此顺延" in inbox_text, "开始商议，请留意" in inbox_text) == (True, False)
+    assert ("已完成计票，因此顺延" in inbox_text, "开始商议，请留意" in inbox_text) == (True, False)
     following = opened(story.founded, story.now, year=2027).id
     story.pass_days(14)
     with begin_write() as now:

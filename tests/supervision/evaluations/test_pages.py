@@ -102,7 +102,7 @@ def test_stale_call_form_is_not_recorded_for_next_resident(works: Works) -> None
     visits.presses("worker1", late, "/note", outcome="declined")
     page = visits.opens("worker1", at)
     assert "已拨打1次，未接通" in page.text
-    assert "不愿意回答" in page.text
+    assert "不愿作答" in page.text
     assert '/slips">' in page.html  # the page stays when the file comes: its button can be pressed again
     printed = visits.browser("worker1").post(page.form("/slips").action, data=page.form("/slips").values)
     assert printed.mimetype == "application/pdf"
@@ -149,7 +149,7 @@ def test_call_refusal_explains_that_remaining_residents_have_no_phone(works: Wor
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
     db.session.execute(sa.delete(PersonSecret).where(PersonSecret.kind == "phone"))
     db.session.commit()
-    assert "均刚联系过或未留电话" in visits.presses("worker1", at, "/call", 409).text
+    assert "或刚联系过，或未留电话" in visits.presses("worker1", at, "/call", 409).text
 
 
 def test_full_width_phone_number_finds_resident(works: Works) -> None:

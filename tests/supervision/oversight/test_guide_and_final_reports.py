@@ -87,7 +87,7 @@ def test_former_supervisor_is_asked_for_report_reminded_once_then_shown_missing(
     works.pass_days(0.1)
     assert inbox_queries.unread(works.person(first)) == before + 1
     here = f"/projects/{works.code}/oversight"
-    assert "请监督员写三句话" in text(client.get(here))
+    assert "请监督员撰写小结（三句话" in text(client.get(here))
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
     assert inbox_queries.unread(works.person(first)) == before + 2

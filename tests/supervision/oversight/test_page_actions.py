@@ -68,7 +68,7 @@ def test_new_draw_is_due_after_all_supervisors_resign(works: SupervisionScenario
         page = visits.presses(login, at, "/leave")
     left = [seat.left_for for seat in queries.seats(works.project.id)]
     assert sorted(left) == ["conflict", *["resigned"] * 4]
-    assert "现在没有在任的居民监督员" in page.text
+    assert "目前没有在任的居民监督员" in page.text
     assert "项目已结束" not in page.text
     assert "准备监督员抽签" in visits.sees("worker1", at)
 

@@ -161,7 +161,7 @@ def test_finding_can_be_raised_answered_and_closed_through_pages(works: Supervis
     first = works.seated()[0]
     signed_in(client, first)
     new = f"/findings/new/project/{works.code}"
-    assert "同时暂缓这个项目的下一笔付款" in text(client.get(new))
+    assert "同时暂缓该项目的下一笔付款" in text(client.get(new))
     empty = client.post(new, data={"severity": "defect", "text": ""})
     assert empty.status_code == 422
     response = client.post(new, data={"severity": "defect", "text": "座椅松动", "hold": "y"})

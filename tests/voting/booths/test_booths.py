@@ -254,7 +254,7 @@ def test_booth_code_works_only_at_its_own_booth(
     other = open_booth(voting, "北门")
     code = check_in(voting, shift).code
     status, page = enter_code(client, other, code)
-    assert (status, "您输入的码不存在" in page) == (422, True)
+    assert (status, "您输入的激活码不存在" in page) == (422, True)
     assert enter_code(client, shift, code)[0] == 303
     cookie = client.get_cookie("ballot-ticket", domain="127.0.0.1", path=f"/booth/{shift.token}")
     assert cookie is not None

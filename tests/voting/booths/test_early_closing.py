@@ -79,7 +79,7 @@ def test_cancelled_booth_pages_show_cancellation_not_closing_time(
     entry = entry_of(voting, "resident01").code
     for stale in ("close", "check-in"):
         answer = client.post(f"{here}/booths/1/{stale}", data={"entry": entry})
-        assert (answer.status_code, "已取消" in answer.text, "开放时间：" in answer.text) == (
+        assert (answer.status_code, "已取消" in answer.text, "开放时间为" in answer.text) == (
             409,
             True,
             False,

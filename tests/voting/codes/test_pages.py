@@ -78,7 +78,7 @@ def test_stale_review_page_cannot_cast_with_next_voters_code(voting: VotingScena
 
     first, _second = reviewed(codes[0]), reviewed(codes[1])
     page = visits.presses("", first, "/cast", 200 if at_booth else 409)
-    assert ("请重新输入现场码" if at_booth else "请再次输入您的码") in page.text
+    assert ("请重新输入现场码" if at_booth else "请再次输入投票码或现场码") in page.text
     assert not [entry for entry in entries if queries.get_entry_status(round_.id, entry).channel]
     visits.presses("", reviewed(codes[0]), "/cast")
     assert [bool(queries.get_entry_status(round_.id, entry).channel) for entry in entries] == [True, False]

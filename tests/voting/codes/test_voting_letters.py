@@ -178,7 +178,7 @@ def test_reprinting_letter_run_cancels_its_old_codes(
     assert not set(new) & set(old)
     client.post("/sign-out")
     status, page = enter_code(client, old[0])
-    assert (status, "本封已作废" in page) == (409, True)
+    assert (status, "原投票信已作废" in page) == (409, True)
     assert enter_code(client, new[0]) == (303, "/vote/ballot")
     figures = code_queries.count_codes(voting.round.id)
     assert figures == CodeAccount(2 * len(old), len(old), 0, 0, 0, 0)
@@ -327,7 +327,7 @@ def test_mistyped_code_gets_own_error_and_is_not_counted_as_attempt(
         assert (status, "输入的码有误" in page) == (422, True)
     assert not db.session.execute(text("SELECT count(*) FROM sign_in_attempt")).scalar()
     status, page = enter_code(client, base32.generate_code(code_rules.LETTER_LENGTH))
-    assert (status, "您输入的码不存在" in page) == (422, True)
+    assert (status, "您输入的激活码不存在" in page) == (422, True)
 
 
 def test_wrong_codes_are_rate_limited_per_address_but_valid_code_works(client: Client, letter: str) -> None:
@@ -361,7 +361,7 @@ def test_ballot_by_code_is_refused_at_closing_time(
     enter_code(client, letter)
     voting.clock.move_to(voting.round.closes_at)
     status, page = cast(client, voting.codes[0])
-    assert (status, "投票已截止，本张选票未计入" in page) == (409, True)
+    assert (status, "投票已截止，这张选票未被计入" in page) == (409, True)
     assert enter_code(client, letter)[0] == 409
     assert not queries.turnout(voting.round.id)
 
@@ -435,7 +435,7 @@ def test_ballot_is_refused_when_code_is_reissued_during_voting(
             worker, voting.round, {entry_of(voting, "resident01"): base32.generate_code(18)}, now, again=True
         )
     status, page = cast(client, voting.codes[0])
-    assert (status, "本封已作废" in page) == (409, True)
+    assert (status, "原投票信已作废" in page) == (409, True)
     assert not queries.turnout(voting.round.id)
 
 

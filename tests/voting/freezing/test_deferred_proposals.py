@@ -191,7 +191,7 @@ def test_upheld_objection_on_deferred_proposal_says_it_stays_deferred(story: Vot
                 "proposal", late.id, notice, outcome, story.actor("district"), now
             )
     page = sees("resident02", f"/notices/{latest_notice(late, 'D1').code}")
-    assert (late.state, "进入商议" in page, "已顺延的维持顺延" in page) == ("deferred", False, True)
+    assert (late.state, "进入商议" in page, "已顺延或" in page) == ("deferred", False, True)
     inbox_text = sees("resident01", "/letters")
     assert ("修改后会补充公示" in inbox_text, "请修改文本。修改后提案仍然顺延" in inbox_text) == (False, True)
     assert "去修改文本" in sees("resident01", f"/proposals/{late.code}")

@@ -144,12 +144,12 @@ def test_conditions_page_does_not_promise_past_freeze_date(story, client):
     address = f"/c/FT-LH/{story.year}/conditions"
     assert "投票名单最早于" in lede(client, address)
     story.to(story.clock.now() + timedelta(days=60))
-    assert "后，一旦有提案条件齐备，即冻结投票名单" in lede(client, address)
+    assert "后，一旦有提案条件齐备，即确定投票名单" in lede(client, address)
 
 
 def test_ballot_freezes_early_when_all_conditions_are_met_as_page_says(story, client):
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
-    assert "如全部齐备，则无须等到该日" in lede(client, f"/c/FT-LH/{story.year}/conditions")
+    assert "如全部齐备，可提前确定" in lede(client, f"/c/FT-LH/{story.year}/conditions")
     day = condition_queries.freeze_by(story.cycle)
     assert story.freeze().state_since < day

@@ -64,7 +64,7 @@ def test_paper_ballot_goes_from_printing_to_count_through_pages(
     done = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert done.status_code == 303
     assert entry.code not in done.headers["Location"]
-    assert "网上的选票同时作废" in client.get(done.headers["Location"]).text
+    assert "网上选票同时作废" in client.get(done.headers["Location"]).text
     again = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert again.status_code == 303
     other = {**sent, "press": "another form's"}

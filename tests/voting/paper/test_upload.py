@@ -161,7 +161,7 @@ def test_upload_lists_every_bad_row_and_stores_good_rows_after_confirmation(
         for expected in (
             "第 3 行：选票上没有 9 号项目",
             f"第 4 行：您已录入过票号 {paper_numbers.serial(c)}",
-            "第 5 行：票号和第2行重复",
+            "第 5 行：票号与第2行重复",
             "第 6 行：“1”不是有效的票号",
             f"第 7 行：本轮没有票号为 {paper_numbers.serial(foreign)} 的选票",
             "第 9 行：尚未输入所选项目的号码",

@@ -95,7 +95,7 @@ def test_worker_previews_and_publishes_explanation_of_difference(
     assert "经系统验证，差异不影响入选项目" in page
     assert "第二张没有投进票箱。" in page
     sign_in("moderator")
-    assert "无论如何计算，均不影响入选项目" in read(client, address, WITH_JOBS)
+    assert "投给哪些项目，均不影响入选结果" in read(client, address, WITH_JOBS)
 
 
 def test_a_void_round_asks_for_no_explanation(
@@ -173,7 +173,7 @@ def test_page_shows_example_of_how_missing_ballot_could_change_result(
     voting.to(voting.clock.now())
     page = read(client, f"/rounds/{voting.round.code}/reconciliation", SIGNED_IN)
     assert "假设缺少的选票中有 1 张选择了“健身角”" in page
-    assert "“健身角”就会入选。" in page
+    assert "“健身角”将入选。" in page
     page = read(client, f"/rounds/{voting.round.code}", WITH_JOBS)
     assert "只能经议事会表决作废后重新投票" in page
     assert "作废动议已由系统列入议程" in page

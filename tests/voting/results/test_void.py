@@ -65,7 +65,7 @@ def test_approved_proposal_survives_void_and_keeps_its_group_off_next_ballot(
     assert (story.round.number, story.codes) == (2, [c])
     assert [proposal_queries.by_code(code).state for code in codes] == ["approved", "not_funded", "on_ballot"]
     inbox_text = sees("resident01", "/letters")
-    assert [f"“{title}”将会重新交由" in inbox_text for title in ("长者饭堂", "夜间照明", "健身角")] == [
+    assert [f"“{title}”将重新交由" in inbox_text for title in ("长者饭堂", "夜间照明", "健身角")] == [
         False,
         False,
         True,

@@ -226,7 +226,7 @@ def test_irregular_file_is_imported_or_refused_with_message(story: VotingScenari
     assert queries.round_or_404("FT-LH-I1").title == "Caf\xe9"
     for beyond in ("c;1e20;", f"c;30;路灯\n{apart};30;"):
         done = run_import_command(story, tmp_path, SMALL.replace("c;30;", beyond))
-        assert (done.exit_code, "无法保存文件中的计票条件" in done.stderr) == (2, True)
+        assert (done.exit_code, "无法保存文件中的计票设置" in done.stderr) == (2, True)
 
 
 def test_imported_round_page_shows_only_dates_and_tie_rule_from_its_file(

@@ -44,7 +44,7 @@ MISTYPED = Refusal(
 )
 UNKNOWN = Refusal(
     "activation_unknown",
-    N_("您输入的码不存在。"),
+    N_("您输入的激活码不存在。"),
     N_("请核对您收到的激活码。如看不清或已丢失，请带身份证到社区服务窗口重新打印。"),
     422,
 )

@@ -35,4 +35,4 @@ class JoinForm(Form):
     )
     household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)])
     phone = TelField(_l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)])
-    adult = BooleanField(_l("我住在本社区，且已满 18 周岁"), [required(_l("请确认后勾选。"))])
+    adult = BooleanField(_l("我住在本社区，且已满 18 周岁"), [required(_l("请确认符合条件后勾选此项。"))])

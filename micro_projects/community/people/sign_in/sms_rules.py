@@ -29,7 +29,7 @@ SHARED = Refusal(
 )
 NOT_ELIGIBLE = Refusal(
     "sms_not_eligible",
-    N_("没有找到可使用短信登录的账号。"),
+    N_("未找到可使用短信登录的账号。"),
     N_("请核对填写的内容，或用密码登录。如首次使用，请先注册。"),
     422,
 )

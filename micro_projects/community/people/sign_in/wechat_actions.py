@@ -20,7 +20,7 @@ from micro_projects.web.i18n.messages import build_message
 LINKED = N_("您的账号刚刚绑定了微信。如非本人操作，请立即更改密码，绑定将同时解除。")
 TAKEN = Refusal(
     "wechat_taken",
-    N_("该微信或账号已被绑定，一个微信只能绑定一个账号。"),
+    N_("该微信号或本站账号已有绑定关系，一个微信号只能绑定一个账号。"),
     N_("请先登录原账号，在“我的账号”中解除绑定。"),
 )
 

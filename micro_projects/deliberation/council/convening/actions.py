@@ -48,7 +48,9 @@ from micro_projects.web.preview import show_page
 
 CALLED = N_("居民议事会会议%(session)s定于%(at)s在%(venue)s召开，议程共%(items)d项，居民可以旁听。")
 CANCELLED = N_("居民议事会会议%(session)s取消：%(reason)s")
-NOT_READY = N_("有%(count)d项议题的公示到开会时还没有生效，不会列入这次会议；要一起议，请改到%(at)s以后。")
+NOT_READY = N_(
+    "有%(count)d项议题的公示在会议召开时尚未生效，不列入本次会议；如需一并审议，请将会议改至%(at)s以后。"
+)
 APPEAL = "proposal.readmit"
 
 

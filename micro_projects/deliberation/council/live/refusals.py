@@ -37,7 +37,7 @@ SPEECH_OVER = Refusal(
     N_("请查看页面上最新的发言顺序。"),
 )
 NOT_YOUR_SPEECH = Refusal(
-    "not_your_speech", N_("此操作仅限本人或召集人办理。"), N_("如需发言，请点击“我要发言”。"), 403
+    "not_your_speech", N_("此操作仅限本人或召集人进行。"), N_("如需发言，请点击“我要发言”。"), 403
 )
 OUT_OF_ORDER = Refusal(
     "out_of_order",

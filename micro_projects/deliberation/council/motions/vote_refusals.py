@@ -118,7 +118,7 @@ VOTED_ALREADY = Refusal(
 SLIP_USED = Refusal(
     "slip_used",
     N_("该表决码已使用。"),
-    N_("如非您本人投票，请立即当场提出，并请召集人将本项留待下次会议。已投的票未被任何人查看。"),
+    N_("如该票并非您本人所投，请立即当场提出，并请召集人将本项留待下次会议。已投的票未被任何人查看。"),
 )
 SLIP_WAIT = Refusal(
     "slip_wait",

@@ -29,7 +29,7 @@ NOT_RECORDABLE = Refusal(
 )
 WRONG_START = Refusal(
     "paper_wrong_start",
-    N_("开始时间须在通知的开会当日，且不得早于%(starts)s。"),
+    N_("开始时间须在会议通知所定日期当天，且不得早于%(starts)s。"),
     N_("本批次实施细则不允许提前或改日开会。如时间无误，请登记为未召开，并重新通知开会。"),
     422,
 )

@@ -27,8 +27,8 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 CHALLENGED = N_(
-    "有人提出申请，要求您回避会议%(session)s第%(item)d项议题。您可主动登记回避；如未登记，"
-    "会议审议该项时将先表决您是否须回避。"
+    "有人提出申请，要求您回避会议%(session)s第%(item)d项议题。"
+    "您可主动登记回避；如未登记，会议审议该项时将先就您是否须回避进行表决。"
 )
 SETTLED = {
     "carried": N_("您就会议%(session)s第%(item)d项提出的回避申请已表决通过，该成员须回避。"),

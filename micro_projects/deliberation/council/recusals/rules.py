@@ -49,7 +49,7 @@ GRANTED = N_("上次会议交街道决定，街道认为应当回避")
 EARTH_METRES = 6_371_008.8
 """Mean radius of the Earth (IUGG)."""
 
-NO_CHALLENGE = Refusal("no_challenge", N_("未找到该回避申请。"), N_("请从会议的回避页面查找。"), 404)
+NO_CHALLENGE = Refusal("no_challenge", N_("未找到该回避申请。"), N_("请在会议的回避页面查找。"), 404)
 CHALLENGED_ALREADY = Refusal(
     "challenged_already",
     N_("您已申请该成员回避本项议题。"),

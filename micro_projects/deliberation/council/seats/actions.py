@@ -29,7 +29,7 @@ UNCERTIFIED = N_(
 )
 HOLDS = ("committee", "worker")
 """Roles that organise by-elections and are named publicly when one is overdue."""
-TERM_ENDS = N_("您的议事会任期将于%(until)s前届满，请提醒社区安排换届。")
+TERM_ENDS = N_("您的议事会成员任期将于%(until)s前届满，请提醒社区安排换届。")
 
 
 def add_seat(

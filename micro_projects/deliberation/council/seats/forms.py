@@ -171,11 +171,11 @@ class DeclareInterest(Form):
             adds_nothing(kin_field.data, "本人") for kin_field in kin
         ):  # zh only
             raise ValidationError(
-                _l("您已填写亲属信息，请在此选择“亲属”；如不申报亲属，请清空三栏亲属信息。")
+                _l("您已填写亲属信息，请在此选择“亲属”；如不申报亲属，请清空亲属信息的三项内容。")
             )
         if field.data == "none" and (self.organisation.data or self.credit_code.data):
             raise ValidationError(
-                _l("您已填写单位信息，请在此选择相应类型；如无利害关系，请清空两栏单位信息。")
+                _l("您已填写单位信息，请在此选择相应类型；如无利害关系，请清空单位信息的两项内容。")
             )
 
 

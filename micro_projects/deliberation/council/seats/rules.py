@@ -56,14 +56,14 @@ BY_ELECTION_ONLY = Refusal(
     N_("请由社区居委会公告补选；补选结果确认后，系统自动登记。"),
 )
 NOT_VACANT = Refusal("not_vacant", N_("该席位目前未空缺。"), N_("有成员在任的席位无需补选。"))
-BY_ELECTION_RUNS = Refusal("by_election_runs", N_("该席位的补选已公告。"), N_("请先完成已公告的补选。"))
+BY_ELECTION_RUNS = Refusal("by_election_runs", N_("该席位已发布补选公告。"), N_("请先完成已公告的补选。"))
 NO_BY_ELECTION = Refusal("no_by_election", N_("未找到该补选记录。"), N_("请在成员页面的席位表中查找。"), 404)
 NOT_ITS_TURN = replace(
     NO_BY_ELECTION, why=N_("本次补选当前无法进行此操作，可能已由他人办理。"), next=N_("请刷新页面。")
 )
 NO_CANDIDATES = Refusal("no_candidates", N_("尚无候选人。"), N_("请至少勾选或填写一位候选人。"), 422)
 CANDIDATE_WITHOUT_ACCOUNT = Refusal(
-    "candidate_without_account", N_("%(name)s尚未开通账号。"), N_("请先为其开通账号，再公告补选。"), 422
+    "candidate_without_account", N_("%(name)s尚未开通账号。"), N_("请先为其开通账号，再发布补选公告。"), 422
 )
 NOT_ELIGIBLE = Refusal(
     "not_eligible",
@@ -71,7 +71,7 @@ NOT_ELIGIBLE = Refusal(
     N_("网格席位的候选人须为该网格的在册居民，楼栋席位的候选人须为本社区的在册居民。在任成员不得参选。"),
     422,
 )
-HELD_IN_PAST = Refusal("held_in_past", N_("补选日期须晚于今天。"), N_("请先公告，再举行补选。"), 422)
+HELD_IN_PAST = Refusal("held_in_past", N_("补选日期须晚于今天。"), N_("请先发布公告，再举行补选。"), 422)
 NOT_HELD_YET = Refusal(
     "not_held_yet", N_("尚未到补选日期，无法录入结果。"), N_("请在公告的补选日期当天或之后录入。")
 )
@@ -93,7 +93,7 @@ NOT_SIX_DICE = Refusal(
     N_("请依次填写六个数字，不要加空格，例如 352614。"),
     422,
 )
-_ANOTHER = N_("请由居务监督委员会其他成员办理。如无其他成员，请联系管理员增补登记。")
+_ANOTHER = N_("请由居务监督委员会其他成员办理。如无其他成员，请联系管理员添加成员。")
 SAME_CERTIFIER = Refusal("same_certifier", N_("结果不得由录入人本人确认。"), _ANOTHER, 403)
 OWN_ELECTION = Refusal(
     "own_election", N_("候选人不得确认本人当选，也不得认定本人参选的补选无效。"), _ANOTHER, 403

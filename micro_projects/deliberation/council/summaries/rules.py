@@ -35,7 +35,7 @@ NOT_OPEN = Refusal(
 )
 NOT_READY = Refusal(
     "summary_not_ready",
-    N_("各提案均尚不具备撰写小结的条件。"),
+    N_("目前各提案均不具备撰写小结的条件。"),
     N_("请查看本页所列各提案的待办事项，办结后再撰写小结。"),
 )
 HAS_COMMENTS = Refusal(

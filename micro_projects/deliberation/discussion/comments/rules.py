@@ -25,7 +25,7 @@ OFFERED = tuple(stance for stance in STANCES if stance != "question")
 
 NO_COMMENT = Refusal("no_comment", N_("未找到该评论。"), N_("请从提案的讨论页查找。"), 404)
 ONE_LEVEL = Refusal(
-    "one_level", N_("该内容本身是一条回复，不支持再次回复。"), N_("请回复原评论，或另行发表评论。"), 422
+    "one_level", N_("该内容是一条回复，无法再对其回复。"), N_("请回复原评论，或另行发表评论。"), 422
 )
 NOT_OWN = Refusal(
     "not_own_comment",

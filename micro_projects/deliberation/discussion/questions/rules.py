@@ -29,7 +29,7 @@ ALREADY_ANSWERED = Refusal(
 NO_COMMITTEE_MEMBER = Refusal(
     "no_committee_member", N_("本社区尚未登记居委会成员，暂无人可答复。"), N_("请改向社区工作者提问。"), 422
 )
-NOT_ASKED = Refusal("not_asked", N_("该提问应由他人答复。"), N_("请由提问对象答复。"), 403)
+NOT_ASKED = Refusal("not_asked", N_("该提问应由他人答复。"), N_("请由被提问人答复。"), 403)
 OWN_PROPOSAL = Refusal(
     "own_proposal",
     N_("您是提案人，无法向自己提问。"),

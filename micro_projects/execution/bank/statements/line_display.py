@@ -250,7 +250,7 @@ def _describe_unreconciled(
         return _("款项退回"), "action", *returns[line.returned_id]
     returned = next((code for code in line.codes.split() if "-R" in code), "")
     if returned and line.amount > ZERO:
-        hint = _("退给出资方的款项（%(code)s）被退回账户，请认定", code=returned)
+        hint = _("退给出资方的款项（%(code)s）已被退回付款账户，请核对认定", code=returned)
         return _("款项退回"), "action", hint, ""
     if rules.candidates(queries.to_matchable(line), open_movements):
         return _("待核对"), "action", _("账簿中有金额相同的账目，请确认是否对应"), ""

@@ -36,7 +36,7 @@ STRUCK = {
 }
 RECOVERY_STRUCK = N_("项目%(code)s登记的追回款%(amount)s（第%(number)d号分录）记错了，已冲销。")
 TO_CONFIRM = N_("财务认为%(code)s登记到账的%(amount)s有误，已提出冲销。请对照银行流水确认或退回。")
-NOBODY = N_("%(code)s登记到账的%(amount)s已提请冲销，但目前无人可确认，请管理员增设一位区专员。")
+NOBODY = N_("%(code)s登记到账的%(amount)s已提请冲销，但目前没有符合条件的确认人，请管理员增设一名区专员。")
 CONFIRMED = N_("%(code)s登记到账的%(amount)s已冲销。实际到账的款项，请按凭据重新登记。")
 DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s仍然有效。")
 

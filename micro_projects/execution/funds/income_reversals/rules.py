@@ -49,7 +49,7 @@ SPENT = Refusal(
 )
 OVER_APPROVAL = Refusal(
     "repayment_reused",
-    N_("项目已使用该款项，冲销将导致支出超出批准金额%(amount)s，因此不得冲销。"),
+    N_("项目已使用该款项，冲销后支出将比批准金额多%(amount)s，因此不得冲销。"),
     N_("请登记发现事项并写明金额，继续追讨。待合同核减额或项目结余足以弥补后，再行冲销。"),
 )
 SHARE_SENT = Refusal(

@@ -26,7 +26,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 _PROJECT_REASONS = {
     "running": N_("“%(title)s”尚未结项（%(state)s）"),
-    "claim": N_("“%(title)s”尚待申请付款，或预付款尚待退回、撤回"),
+    "claim": N_("“%(title)s”尚待申请付款，或有预付款尚待退回或撤回"),
     "payment": N_("“%(title)s”尚有付款正在办理"),
 }
 

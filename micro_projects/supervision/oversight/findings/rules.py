@@ -35,7 +35,7 @@ VACANT_OFFICE = Refusal(
 )
 NOT_AWAITED = Refusal(
     "answer_not_awaited",
-    N_("您所在的责任方已答复，或无需答复。"),
+    N_("您所代表的责任方已答复，或无需答复。"),
     N_("尚未答复的责任方见发现事项页面。"),
 )
 UNRECOVERED = Refusal(
@@ -55,7 +55,7 @@ ABOVE_FINDING = Refusal(
 ABOVE_PAID = Refusal(
     "above_paid",
     N_("该合同剩余可追回金额为%(amount)s。"),
-    N_("请核对金额和退款单位。尚无对应工作量的预付款，须通过冲回付款、更换承接单位或终止项目收回。"),
+    N_("请核对金额和退款单位。对应工作尚未完成的预付款，须通过冲回付款、更换承接单位或终止项目收回。"),
     422,
 )
 NO_RECEIPT = Refusal("no_receipt_number", N_("银行回单号须包含字母或数字。"), N_("请按银行回单填写。"), 422)

@@ -373,11 +373,11 @@ def test_committee_page_shows_cancelled_and_earlier_sessions(
     client, place = council.app.test_client(), council.founded.place().code
     for n in range(50):
         if n == 49:
-            assert "更早的请查看" not in client.get(f"/c/{place}/council/committee").text
+            assert "更早的记录请查看" not in client.get(f"/c/{place}/council/committee").text
         run_action(convening_actions.cancel, council.moderator, council.convene(committee=True), "台风")
     page = client.get(f"/c/{place}/council/committee").text
     assert (page.count("已取消"), "尚未召开" in page) == (50, False)
-    assert f'<a href="/c/{place}/sessions">仅列出最近50次，更早的请查看' in page
+    assert f'<a href="/c/{place}/sessions">仅列出最近50次，更早的记录请查看' in page
 
 
 @pytest.mark.parametrize("how", ["nobody came", "left undecided", "decided"])

@@ -139,7 +139,7 @@ def test_page_asks_for_another_certifier_when_only_certifier_won(council: Counci
     council.clock.forward(timedelta(days=3))
     run_action(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
     for login in ("affairs", "worker1"):
-        assert "请联系管理员增补登记" in Person(council.app, login).open(here).text
+        assert "请联系管理员添加成员" in Person(council.app, login).open(here).text
     run_action(
         people_actions.give_role, admin, place, council.as_("resident06").id, "affairs", today(council), None
     )
@@ -191,8 +191,8 @@ def test_candidate_running_by_election_cannot_void_it_or_enter_a_tie(council: Co
         run_action(election_actions.void, council.as_("resident06"), place, row, "没有办成")
     with refused("own_election"):  # a tie voids it, and nobody certifies that
         run_action(election_actions.count, council.as_("resident06"), place, row, 100, 40, {1: 20, 2: 20}, "")
-    assert "登记无效" not in Person(council.app, "resident06").open(here).text
-    assert "登记无效" in Person(council.app, "worker1").open(here).text
+    assert "登记为无效" not in Person(council.app, "resident06").open(here).text
+    assert "登记为无效" in Person(council.app, "worker1").open(here).text
 
 
 @pytest.mark.each_database

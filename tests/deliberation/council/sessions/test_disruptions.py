@@ -198,9 +198,9 @@ def test_by_election_can_be_voided_before_or_after_count(council: Council) -> No
 
     announce()
     worker = Person(council.app, "worker1")
-    empty = worker.press(here, "登记无效，重新补选", 422)
+    empty = worker.press(here, "登记为无效，重新补选", 422)
     assert is_expanded(empty, "补选未能举行")
-    assert "台风" in worker.press(empty, "登记无效，重新补选", reason="台风").text
+    assert "台风" in worker.press(empty, "登记为无效，重新补选", reason="台风").text
     assert "公告补选 · 议事会第5席" in worker.open("/desk").text
     announce()
     council.clock.forward(timedelta(days=2))

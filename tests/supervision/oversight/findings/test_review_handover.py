@@ -268,7 +268,7 @@ def test_administrator_is_notified_when_no_reviewer_remains(
         works.answered(finding_queries.finding(code))
     for who in ("admin", "officer"):
         inbox_text = visits.sees(who, "/letters")
-        assert "复查，但当前无人可办" in inbox_text.partition(f"发现事项{code}的答复应由")[2]
+        assert "复查，但当前无人可以办" in inbox_text.partition(f"发现事项{code}的答复应由")[2]
     takes_office(works.founded, "resident30", "affairs", "FT-LH")
     visits.presses("resident30", f"/findings/{code}", "/review", outcome="close")
 
