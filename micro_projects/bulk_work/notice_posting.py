@@ -73,7 +73,7 @@ class PostingTable(BulkTable[Notice]):
             display.title(record),
             url_for("notices.sheet", code=record.code),
             _(
-                "异议受理截至%(end)s，张贴保留到%(keep)s",
+                "异议受理截至%(end)s，须张贴至%(keep)s",
                 end=last_minute(record.ends_at),
                 keep=last_minute(keep_until),
             ),

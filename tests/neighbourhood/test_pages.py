@@ -72,7 +72,7 @@ def test_visitor_can_report_with_photo_and_track_by_code(in_use: ServiceRequestS
     assert other.post("/matters/follow", data={"code": "AAAA"}).status_code == 422
     typed = other.post("/matters/follow", data={"code": code[1].lower()})
     assert typed.headers["Location"].endswith(address)
-    assert "解决了吗" in text(other.get(address))
+    assert "问题是否已解决" in text(other.get(address))
     assert other.post(f"{address}/reply", data={"solved": "yes"}).status_code == 303
     assert latest_request().state == "solved"
     other.post("/matters/leave")

@@ -113,7 +113,7 @@ def assert_can_appeal_once(client: Client) -> None:
     assert form.status_code == 200
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 303
     for page in (form, client.get("/letters")):
-        assert "不足五人，由街道代为决定" in page.text
+        assert "由街道代为决定" in page.text
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 409
 
 

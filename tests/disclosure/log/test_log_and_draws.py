@@ -354,7 +354,7 @@ def test_draw_page_accepts_seed_and_reproduces_draw(story, client):
             story.actor("worker1"), "tie2", story.cycle.subject, [1, 2, 3], "骰子", now, now
         )
     url = f"/lots/{prepared.code}"
-    assert "待公开号码产生后抽签" in client.get(url).get_data(as_text=True)
+    assert "待公开随机号码产生后抽签" in client.get(url).get_data(as_text=True)
     for login in ("worker1", "moderator"):
         client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
         assert client.post(f"{url}/number", data={"number": ""}).status_code == 422

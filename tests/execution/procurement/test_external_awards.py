@@ -89,7 +89,7 @@ def test_one_form_records_the_bidders_and_posts_a_notice_marked_as_not_sealed(wo
         submit_form(works, **{"bids-2-credit_code": "123"})
     scan_url = submit_form(works).link("/1920")
     page = forms.open("", "/procurement").text
-    assert all(text in page for text in ("何大力中选", "远山建设", "比价表7号", "未经本系统密封"))
+    assert all(text in page for text in ("何大力中选", "远山建设", "比价表7号", "未在本系统密封提交"))
     assert "核对的回执" not in page
     visitor = forms.sign_in("")
     assert "未经本系统密封" in visitor.get(f"/notices/{works.code}-E1").text

@@ -37,7 +37,7 @@ def test_anonymous_photo_report_is_answered_and_confirmed_by_neighbour(here: Nei
     assert "我也遇到了" in text(neighbour.get(f"/matters/{code}"))
     assert neighbour.post(f"/matters/{code}/also").status_code == 303
     assert neighbour.post(f"/matters/{code}/also").status_code in (303, 409)
-    assert "解决了吗" in text(neighbour.get(f"/matters/{code}"))
+    assert "问题是否已解决" in text(neighbour.get(f"/matters/{code}"))
     assert neighbour.post(f"/matters/{code}/reply", data={"solved": "yes"}).status_code == 303
     assert "反映人确认已解决" in text(neighbour.get("/c/FT-LH/matters?show=solved"))
 
