@@ -16,7 +16,7 @@ from micro_projects.tables.columns import CellError, ColumnFormat
 KEY = "administrator"
 """The key of the answer in `Choices.meanings`."""
 QUESTION = N_("请填写管理员姓名；如其不在表格中，请同时填写手机号")
-APPOINTED = N_("已按您的选择，指定%(name)s即日起担任管理员。")
+APPOINTED = N_("按您的选择，即日起由%(name)s担任管理员。")
 UNKNOWN = N_("表格中未找到“%(name)s”，或存在同名人员。请同时填写管理员的姓名和手机号。")
 ONLY_LOCAL = Refusal(
     "no_administrator",

@@ -69,7 +69,7 @@ def test_year_check_allows_long_terms_but_not_distant_start(app: Flask) -> None:
         form = GiveRole()
         form.role.choices = []
         form.validate()
-        assert (form.from_on.errors, form.until_on.errors) == (["请核对年份，日期不得晚于6年。"], [])
+        assert (form.from_on.errors, form.until_on.errors) == (["请核对年份，日期不得晚于6年后。"], [])
 
 
 @pytest.mark.parametrize(
