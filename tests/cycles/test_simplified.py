@@ -156,7 +156,7 @@ class TestInACommunity:
 
     def test_splitting_is_shown_to_the_public_and_the_auditor(self, batch, client):
         first = batch.review()
-        assert "同一件事" not in client.get(f"/proposals/{first.code}").text
+        assert "是否属于同一事项" not in client.get(f"/proposals/{first.code}").text
         batch.review(replace(TEA, title="长者茶话会（下半年）"), "resident02", price=Money.yuan(15_000))
         assert "合计¥21,000" in client.get(f"/proposals/{first.code}").text
         rows = {flag.check.code: flag.rows for flag in evaluate_flags([first.path], batch.now).flags}

@@ -345,7 +345,7 @@ def test_wizard_asks_for_the_term_and_the_box_and_warns_of_a_misspelling(app, cl
     page = admin.submit("/start/community", name="柳荫社区", budget="8万", preset=preset)
     answers = HOLDERS | {"worker": "李秀英"} | ({} if tick is None else {"has_objection_box": tick})
     page = admin.submit(page, members="陈一\n李秀瑛\n赵批", term_until="2026-11-01", **answers)
-    assert "“李秀瑛”与“李秀英”姓名很相近" in page.text
+    assert "“李秀瑛”与“李秀英”姓名相近" in page.text
     admin.submit(page, password=PASSWORD)
     with app.app_context():
         terms = people_queries.holders(f"{PLACE}/", clock.now(), ["council_member"])

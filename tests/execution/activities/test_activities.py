@@ -266,7 +266,7 @@ def test_attendance_fills_the_report_under_rules_without_session_records(inside,
     works.clock.forward(timedelta(days=1))
     tick_everybody(works, activity)
     form = ProjectForms(works).open("contractor1", "/milestones/1/deliver").form("/deliver")
-    assert form.values["text"].strip() == "至目前，已有1场活动登记签到，共2人次。"
+    assert form.values["text"].strip() == "截至目前，已有1场活动登记签到，共2人次。"
 
 
 def test_preview_shows_the_start_before_the_end(works, forms):

@@ -221,7 +221,7 @@ def test_payment_in_two_batch_lines_reconciles_after_return(bank: Bank) -> None:
     create_and_send_order(bank, [second, third])
     import_lines_separately(bank, (-2_500, "FT-LH-F2"))
     assert reconciliation_totals(bank) == (3_500, 2_000, 0)
-    assert count_notifications("contractor1", "第2号付款申请的¥2,000.00已由银行支付") == 2
+    assert count_notifications("contractor1", "第2号付款申请的款项¥2,000.00已由银行支付") == 2
     assert "确认收到¥2,000.00" in ProjectPages(bank).read("contractor1", "/payments/2")
     with refused("ordered_anew"):
         bank.taken_back(2)

@@ -58,7 +58,7 @@ def test_explaining_large_line_needs_second_person_and_is_flagged(bank):
     assert "待第二人复核" in people.sees("finance", f"{HERE}/lines")
     assert "核对1笔银行流水" not in people.sees("finance", "/desk")
     leads = people.opens("auditor", "/audit")
-    assert "大额流水标注为非项目款：共1处" in leads.text
+    assert "大额流水标注为非项目款：共1条" in leads.text
     assert FLAG in people.sees("auditor", leads.link("/flags/explained"))
     (review,) = pending(bank)
     assert "不得由本人复核" in people.sends("finance", REVIEWS, 403, reviews=review)

@@ -90,7 +90,7 @@ def test_admin_is_notified_when_nobody_can_confirm_income_reversal(bank: Bank) -
     confirm(bank, record_top_up(bank))
     end_staff_role(bank.founded, "district", "district")
     submit_reversal_step(bank, "finance", "new")
-    assert ["增设一名财务人员" in read(bank, who, "/letters") for who in ("admin", "finance")] == [True, True]
+    assert ["增设一名区专员" in read(bank, who, "/letters") for who in ("admin", "finance")] == [True, True]
 
 
 def test_admin_is_notified_when_nobody_can_rerecord_reversed_repayment(bank: Bank) -> None:

@@ -227,7 +227,7 @@ def test_unreviewed_need_escalates_to_committee_which_can_decline_it(visits: Vis
     visits.sees("", url, 404)
     for _ in range(5):
         register_need(visits)
-    assert "尚有5项需求尚未办结" in visits.sends(
+    assert "您已有5项需求尚未办结" in visits.sends(
         "resident05", "/c/FT-LH/needs/new", 409, category="care", text="x"
     )
     visits.sends("neighbour01", "/c/FT-LH/needs/new", 403, category="care", text=NEED_TEXT)

@@ -33,8 +33,8 @@ def test_large_roll_is_sampled_by_the_scheduler_both_times(inside, clock, founde
 
     works.answered(9, 1).pass_days(16)
     page = forms.open("", "/evaluation").text
-    assert page.index("10人回答，其中9人认为已解决") < page.index("共询问30人，其中28人满意")
-    assert "无法复算名单" in page
+    assert page.index("10人回答，其中9人认为问题已解决") < page.index("共询问30人，其中28人满意")
+    assert "无法自行验证抽取结果" in page
     assert "抽签" not in page
     assert works.project.state == "closed"
     assert_records_are_sound(works, tmp_path)
