@@ -88,7 +88,8 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
         pytest.param("second_release", {True}, marks=pytest.mark.repetition),
         pytest.param("third_release", {True}, marks=pytest.mark.repetition),
         pytest.param("fourth_release", {True, False}, marks=pytest.mark.repetition),
-        ("fifth_release", {True, False}),
+        pytest.param("fifth_release", {True, False}, marks=pytest.mark.repetition),
+        ("sixth_release", {True, False}),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
@@ -148,8 +149,9 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     assert report["checked"]["council"] > 0
 
 
-def test_a_released_bundle_with_corrections_and_redactions_still_verifies() -> None:
-    status, report = run_verifier(Path(__file__).with_name("fifth_release_bundle.zip"))
+@pytest.mark.parametrize("release", ["fifth_release", "sixth_release"])
+def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
+    status, report = run_verifier(Path(__file__).with_name(f"{release}_bundle.zip"))
     assert (status, report["findings"]) == (0, [])
 
 
