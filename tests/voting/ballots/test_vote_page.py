@@ -277,3 +277,16 @@ def test_hidden_option_stays_on_the_ballot_with_an_explanation(
     sheet = printing.printed(voting.round, PaperRun(first=1, last=1), ["12345678"], now)
     for ballot in (page, extract_text(sheet)):
         assert ballot.count("因内容审核不予显示，您仍可选择") == 1
+
+
+def test_review_says_that_choices_over_the_budget_still_count(
+    client: Client, story: VotingScenario, sign_in: SignIn
+) -> None:
+    story.open_cycle(pool=500_000_00)
+    story.advance({"长者饭堂": 190_000, "夜间照明": 180_000, "健身角": 170_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    sign_in("resident01")
+    for chosen, is_over in ((story.codes[:1], False), (story.codes, True)):
+        review = client.post(f"/rounds/{story.round.code}/vote", data={"choices": chosen})
+        assert (review.status_code, "选票仍然有效" in review.text) == (200, is_over)
