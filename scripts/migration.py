@@ -1,7 +1,8 @@
 """Generate the next migration: ``.venv/bin/python scripts/migration.py add_something``.
 
 It applies the existing migrations, compares the result with the models (triggers included) and writes the
-difference to migrations/versions/. Review it before committing.
+difference to migrations/versions/. Review it before committing. Trigger SQL goes to a generated .triggers.json beside
+it; to generate a migration again, delete both.
 """
 
 from __future__ import annotations

@@ -25,6 +25,7 @@ from micro_projects.db.triggers import TRIGGERS, Trigger
 from micro_projects.db.types import MoneyType, UtcDateTime
 from micro_projects.extensions import Base
 from micro_projects.ops import schema
+from micro_projects.ops.migration_triggers import TriggerFile
 from micro_projects.paths import top
 
 FOLDER = top() / "migrations"
@@ -128,22 +129,31 @@ def _list_changed_triggers(connection: Connection) -> list[Trigger]:
     ]
 
 
-def _load_previous_trigger(name: str) -> Trigger:
-    """Return a trigger as defined by the latest migration that creates it. Raises `LookupError` if none does."""
+def _load_previous_triggers(names: list[str]) -> list[Trigger]:
+    """Return the triggers as the latest migration that creates each defines it. Raises `LookupError` if none does."""
+    found: dict[str, Trigger] = {}
     for path in sorted((FOLDER / "versions").glob("[0-9]*.py"), reverse=True):
-        migration = runpy.run_path(str(path))
-        table = dict(migration.get("GUARDED", ())).get(name) or dict(migration.get("REPLACED", ())).get(name)
-        if table:
-            statements = {
-                dialect: tuple(
-                    statement
-                    for statement in migration["GUARDS"][dialect]
-                    if re.search(rf"\b{name}\b", statement)
-                )
-                for dialect in ("sqlite", "postgresql")
-            }
-            return Trigger(name, table, statements["sqlite"], statements["postgresql"])
-    raise LookupError(f"the trigger {name} is not created by any migration")
+        if found.keys() >= set(names):
+            break
+        trigger_file = TriggerFile(path)
+        created = trigger_file.read("after") if trigger_file.path.exists() else _read_inline_triggers(path)
+        found = {trigger.name: trigger for trigger in created} | found
+    if unknown := set(names) - found.keys():
+        raise LookupError(f"no migration creates the triggers {', '.join(sorted(unknown))}")
+    return [found[name] for name in names]
+
+
+def _read_inline_triggers(path: Path) -> list[Trigger]:
+    """Return the triggers of a migration that holds their SQL itself, as those up to 0093 do."""
+    migration = runpy.run_path(str(path))
+
+    def find_statements(name: str, dialect: str) -> tuple[str, ...]:
+        return tuple(filter(re.compile(rf"\b{name}\b").search, migration["GUARDS"][dialect]))
+
+    return [
+        Trigger(name, table, find_statements(name, "sqlite"), find_statements(name, "postgresql"))
+        for name, table in (*migration.get("GUARDED", ()), *migration.get("REPLACED", ()))
+    ]
 
 
 def write(connection: Connection, slug: str) -> Path:
@@ -170,12 +180,15 @@ def write(connection: Connection, slug: str) -> Path:
         title=slug.replace("_", " ").capitalize(),
         revision=number,
         before=f'"{revisions[-1][:4]}"' if revisions else "None",
-        triggers=_render_trigger_constants(new, changed) if new or changed else "",
+        triggers=bool(new or changed),
         circular_keys=circular_keys,
         upgrade=_render_operations(script.upgrade_ops, recreated, context),
         downgrade=_render_operations(script.downgrade_ops, recreated, context),
     )
     path = folder / f"{number}_{slug}.py"
+    if new or changed:
+        previous = _load_previous_triggers([trigger.name for trigger in changed])
+        TriggerFile(path).write(before=previous, after=[*new, *changed])
     path.write_text(source, encoding="utf-8")
     return path
 
@@ -229,34 +242,6 @@ def _render_circular_keys(operations: ops.UpgradeOps) -> list[str]:
     ]
 
 
-def _render_trigger_constants(new: list[Trigger], changed: list[Trigger]) -> str:
-    """Render a migration's trigger constants: GUARDS, GUARDED, REPLACED and BEFORE."""
-    parts = (
-        ("GUARDS", _render_trigger_sql([*new, *changed])),
-        ("GUARDED", _render_trigger_names(new)),
-        ("REPLACED", _render_trigger_names(changed)),
-        ("BEFORE", _render_trigger_sql([_load_previous_trigger(trigger.name) for trigger in changed])),
-    )
-    return "\n".join(f"{name} = {text}" for name, text in parts)
-
-
-def _render_trigger_sql(triggers: list[Trigger]) -> str:
-    """Render the triggers' SQL as a dict literal by dialect."""
-    lines = []
-    for dialect in ("sqlite", "postgresql"):
-        lines.append(f'    "{dialect}": [')
-        lines += [
-            f"        {statement!r}," for trigger in triggers for statement in getattr(trigger, dialect)
-        ]
-        lines.append("    ],")
-    return "{\n" + "\n".join(lines) + "\n}"
-
-
-def _render_trigger_names(triggers: list[Trigger]) -> str:
-    """Render the triggers as a list literal of (name, table)."""
-    return "[\n" + "\n".join(f'    ("{trigger.name}", "{trigger.table}"),' for trigger in triggers) + "\n]"
-
-
 def _render_custom_type(kind: str, item: Any, context: Any) -> str | Literal[False]:
     """Render custom column types and Boolean defaults portably; False selects Alembic's default."""
     if kind == "type" and isinstance(item, UtcDateTime):
@@ -290,6 +275,10 @@ from __future__ import annotations
 
 import sqlalchemy as sa
 from alembic import op
+{% if triggers %}
+
+from micro_projects.ops.migration_triggers import TriggerFile
+{% endif %}
 
 revision = "{{ revision }}"
 down_revision = {{ before }}
@@ -297,8 +286,7 @@ branch_labels = None
 depends_on = None
 {% if triggers %}
 
-# GUARDS creates the new (GUARDED) and changed (REPLACED) triggers; BEFORE restores the changed ones.
-{{ triggers }}
+triggers = TriggerFile(__file__)
 {% endif %}
 {% if circular_keys %}
 
@@ -313,7 +301,7 @@ CIRCULAR_KEYS = [
 def upgrade() -> None:
     """Apply this migration."""
 {% if triggers %}
-    drop_triggers(REPLACED)
+    triggers.drop("before")
 {% endif %}
 {% for line in upgrade %}
 {{ line }}
@@ -324,14 +312,14 @@ def upgrade() -> None:
             op.create_foreign_key(name, table, referred, columns, keys)
 {% endif %}
 {% if triggers %}
-    create_triggers(GUARDS)
+    triggers.create("after")
 {% endif %}
 
 
 def downgrade() -> None:
     """Revert this migration."""
 {% if triggers %}
-    drop_triggers(GUARDED + REPLACED)
+    triggers.drop("after")
 {% endif %}
 {% if circular_keys %}
     if op.get_context().dialect.name != "sqlite":
@@ -342,23 +330,7 @@ def downgrade() -> None:
 {{ line }}
 {% endfor %}
 {% if triggers %}
-    create_triggers(BEFORE)
-
-
-def create_triggers(statements: dict[str, list[str]]) -> None:
-    """Create triggers with the statements for the current database."""
-    for statement in statements[op.get_context().dialect.name]:
-        op.execute(sa.text(statement.replace(":", "\\\\:")))
-
-
-def drop_triggers(triggers: list[tuple[str, str]]) -> None:
-    """Drop the triggers given as (name, table)."""
-    for name, table in reversed(triggers):
-        if op.get_context().dialect.name == "sqlite":
-            op.execute(f"DROP TRIGGER {name}")
-        else:
-            op.execute(f"DROP TRIGGER {name} ON {table}")
-            op.execute(f"DROP FUNCTION {name}()")
+    triggers.create("before")
 {% endif %}
 '''
 

@@ -13,6 +13,7 @@ from micro_projects.db.triggers import TRIGGERS
 from micro_projects.demo.filling import forget
 from micro_projects.extensions import Base
 from micro_projects.ops import migrations
+from micro_projects.ops.migration_triggers import TriggerFile
 from micro_projects.ops.schema import is_newest, newest
 
 pytestmark = pytest.mark.each_database
@@ -162,7 +163,8 @@ def test_generated_drop_column_migration_is_reversible_and_keeps_triggers(engine
         connection.exec_driver_sql("ALTER TABLE proposal ADD COLUMN remark TEXT")
         triggers = migrations.triggers_in(connection)
     with engine.connect() as connection:
-        migrations.write(connection, "drop_remark")
+        path = migrations.write(connection, "drop_remark")
+    assert path.stat().st_size < 2000  # the trigger SQL is in the file beside it
     assert migrate_and_inspect("head", engine, migrations.upgrade) == (False, triggers)
     assert migrate_and_inspect("-1", engine, migrations.downgrade) == (True, triggers)
 
@@ -179,10 +181,12 @@ def test_a_new_nullable_column_is_added_without_recreating_triggers(
             drop = "TRIGGER {}" if engine.dialect.name == "sqlite" else "FUNCTION {}() CASCADE"
             connection.exec_driver_sql(f"DROP {drop.format('journal_no_delete')}")
         triggers = migrations.triggers_in(connection)
-        source = migrations.write(connection, "add_void_ground").read_text()
-    assert source.count("CREATE TRIGGER") == 2 * new_trigger  # one for each database
-    if not new_trigger:
-        assert re.findall(r"op\.(\w+)", source) == ["add_column", "drop_column"]
+        path = migrations.write(connection, "add_void_ground")
+    assert re.findall(r"op\.(\w+)", path.read_text()) == ["add_column", "drop_column"]
+    if new_trigger:
+        assert TriggerFile(path).read("after") == [TRIGGERS["journal_no_delete"]]
+    else:
+        assert not TriggerFile(path).path.exists()
 
     migrations.upgrade(engine)
     with engine.connect() as connection:
