@@ -44,6 +44,7 @@ from micro_projects.proposals.proposal import (
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
 from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.second_transfer import transfer_seconds
 from micro_projects.proposals.proposal.transitions import (
     is_worker,
     require_author,
@@ -312,10 +313,7 @@ def carry(
     hand_over_followers(old.ref, proposal.ref, now)
     for photo, caption in photos:
         add_photo(by, proposal, photo, caption, now)
-    entries = seconding_queries.seconding_entries(old.id, cycle.place_id)
-    db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry, at=now) for entry in entries)
-    proposal.seconds = len(entries)
-    db.session.flush()
+    transfer_seconds([old], proposal)
     if not authorship.needs_seconders(proposal, cycle):
         skip_seconding(by, proposal, now)
         return proposal

@@ -26,13 +26,13 @@ from micro_projects.proposals.proposal import (
     disclosure_actions,
     hidden_text,
     procedure_actions,
-    seconding_queries,
 )
 from micro_projects.proposals.proposal import notifications as proposal_notifications
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.models import Proposal, Second
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.second_transfer import transfer_seconds
 from micro_projects.proposals.proposal.transitions import (
     require_author,
     require_no_interest,
@@ -252,7 +252,7 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
         proposal_hookspecs.review_new_version(by, survivor, now)
         audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
         procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
-    _join_seconds(survivor, [proposal for _, proposal, _ in parts if proposal.id != survivor.id], now)
+    transfer_seconds([proposal for _, proposal, _ in parts if proposal.id != survivor.id], survivor)
     for _, proposal, _ in parts:
         if proposal.id != survivor.id:
             proposal.merged_into_id = survivor.id
@@ -282,23 +282,6 @@ def _are_parts_unchanged(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bo
         proposal.state in rules.MERGEABLE and proposal.version == part.version for part, proposal, _ in parts
     )
     return unchanged and not any(proposal_queries.rerun_pending(proposal.id) for _, proposal, _ in parts)
-
-
-def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime) -> None:
-    """Add the merged proposals' supporters to the surviving proposal, without duplicates or its own author."""
-    entries = {
-        entry_id
-        for proposal in merged
-        for entry_id in seconding_queries.seconding_entries(proposal.id, survivor.place_id)
-    }
-    entries -= set(seconding_queries.seconding_entries(survivor.id, survivor.place_id))
-    author_entry = proposal_queries.entry_of(survivor.author_id, survivor.place_id)
-    entries -= {author_entry.id} if author_entry else set()
-    db.session.add_all(
-        Second(proposal_id=survivor.id, entry_id=entry_id, at=now) for entry_id in sorted(entries)
-    )
-    survivor.seconds += len(entries)
-    db.session.flush()
 
 
 def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
