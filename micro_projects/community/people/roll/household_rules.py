@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from micro_projects.community.people.roll.blind_index_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
+from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -31,21 +32,11 @@ FURTHER = N_("另有%(count)d处同类情况未列出。")
 
 _PART_SUFFIXES = ("-", "栋", "单元")  # zh only
 """Suffixes for an estate, building and staircase whose name ends in a digit or letter."""
-_SEPARATORS = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
-_STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
-_REDUNDANT_CHARS = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
 _BARE_DOOR_NUMBER = re.compile("[0-9]+[室房号]?")  # zh only
 _FIGURES = re.compile("([0-9]+)")
 
 _Location = set[tuple[int, object]]
 """Known location details as (position, value): the grid, then each part of `RollLine.home`."""
-
-
-def folded(household: str) -> str:
-    """Return a household's canonical spelling: ``3栋0502室`` and ``3#502`` both give ``3-502``."""  # zh only
-    if household.isdigit():  # 0101 may be a serial number while 101 is a door
-        return household
-    return _REDUNDANT_CHARS.sub("", _STAIRCASE.sub(r"\1-", _SEPARATORS.sub("-", compact(household).upper())))
 
 
 def door_order(household: str) -> tuple[list[str | int], str]:

@@ -7,7 +7,8 @@ import re
 from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.household_rules import Spellings, folded, in_grid
+from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.household_rules import Spellings, in_grid
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.tables.cell_types import compact
@@ -17,7 +18,7 @@ def match_household(place_id: int, typed: str, grid_id: int | None = None, but: 
     """Return the roll's spelling of a typed household, and whether anyone other than the entry `but` lives there."""
     query = select(RollEntry.household, RollEntry.grid_id).where(
         RollEntry.place_id == place_id,
-        _has_same_numbers(typed),
+        _may_be_spelling_of(typed),
         RollEntry.removed_at.is_(None),
         RollEntry.id != but,
     )
@@ -37,7 +38,9 @@ def list_spellings(place_id: int, typed: str) -> set[str]:
     """Return the typed household and all equivalent spellings on a community's roll, past or present, in one query."""
     plain = compact(typed)
     query = (
-        select(RollEntry.household).where(RollEntry.place_id == place_id, _has_same_numbers(plain)).distinct()
+        select(RollEntry.household)
+        .where(RollEntry.place_id == place_id, _may_be_spelling_of(plain))
+        .distinct()
     )
     return {
         typed,
@@ -63,11 +66,11 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
     return list(db.session.scalars(query.order_by(Place.id)))
 
 
-def _has_same_numbers(household: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a household contains the same numbers as `household`, in order."""
+def _may_be_spelling_of(household: str) -> ColumnElement[bool]:
+    """Return the SQL condition that a household is `household` or contains its last number.
+
+    The earlier numbers may be stored in Chinese numerals, so `folded` must compare them.
+    """
     numbers = re.findall("[0-9]+", folded(household))
-    return (
-        RollEntry.household.like("%".join(["", *numbers, ""]))
-        if numbers
-        else RollEntry.household == household
-    )
+    is_identical = RollEntry.household == household
+    return is_identical | RollEntry.household.contains(numbers[-1]) if numbers else is_identical

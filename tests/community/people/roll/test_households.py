@@ -11,6 +11,8 @@ from builders import counter
 from builders.visitors import Visits
 from micro_projects.community.people import commands, queries
 from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.visitor import Page
@@ -245,3 +247,14 @@ def test_activation_slips_are_sorted_by_door(visits, founded, clock):
     ]
     assert activation_queries.residents(founded.community, clock.now(), 1) == waiting[:1]
     assert sorted(set(doors), key=door_order) == doors
+
+
+@pytest.mark.each_database
+def test_namesakes_are_found_before_and_after_indexing(visits, founded):
+    import_csv(visits, "姓名,证件号码,户号\n赵甲,NEW0000001,五栋101\n赵甲,NEW0000002,6-302\n")
+    counter.refresh_session()
+    found = find_namesakes(founded.community, ["赵 甲", "赵乙"])
+    assert [namesake.flat for namesake in found["赵 甲"]] == ["五栋101", "6-302"]
+    assert found["赵乙"] == []
+    blind_index.put(blind_index.prepare([namesake.entry for namesake in found["赵 甲"]]))
+    assert find_namesakes(founded.community, ["赵 甲", "赵乙"]) == found

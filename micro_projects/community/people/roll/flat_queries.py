@@ -1,0 +1,49 @@
+"""Find residents by name, so that their flats can be compared (`flat_rules.py`)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+from typing import NamedTuple
+
+from sqlalchemy import select, union
+
+from micro_projects.community.people import queries
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll.blind_index_rules import plain
+from micro_projects.community.people.roll.models import RollClue
+from micro_projects.extensions import db
+
+
+class Namesake(NamedTuple):
+    """A current resident with the name that was looked for."""
+
+    entry: RollEntry
+    person_id: int
+    name: str
+    """The full name as stored, which only staff may see."""
+    flat: str
+
+
+def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[Namesake]]:
+    """Return the community's current residents of each name, oldest entry first, in two queries.
+
+    Every given name is a key. Spaces, case and width are ignored.
+    """
+    marks = {blind_index.mark(community_id, f"name:{plain(name)}") for name in names}
+    indexed = select(RollClue.entry_id).where(RollClue.place_id == community_id, RollClue.mark.in_(marks))
+    # the scheduler indexes imported entries a little later
+    unindexed = select(RollEntry.id).where(RollEntry.has_clues.is_(None), RollEntry.removed_at.is_(None))
+    query = select(RollEntry).where(
+        RollEntry.id.in_(union(indexed, unindexed)),
+        RollEntry.place_id == community_id,
+        RollEntry.removed_at.is_(None),
+    )
+    entries = db.session.scalars(query.order_by(RollEntry.id)).all()
+    stored_names = queries.secrets([entry.person_id for entry in entries], "name")
+    by_name: defaultdict[str, list[Namesake]] = defaultdict(list)
+    for entry in entries:
+        if name := stored_names.get(entry.person_id):
+            by_name[plain(name)].append(Namesake(entry, entry.person_id, name, entry.household))
+    return {name: by_name[plain(name)] for name in names}
