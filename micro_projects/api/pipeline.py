@@ -6,7 +6,7 @@ import json
 from dataclasses import replace
 from typing import Any
 
-from flask import Flask, Response, abort, request
+from flask import Flask, Request, Response, abort, request
 from werkzeug.exceptions import BadRequest, UnsupportedMediaType
 
 from micro_projects.api.authentication import (
@@ -19,6 +19,7 @@ from micro_projects.api.authentication import (
 from micro_projects.api.blueprint import v1
 from micro_projects.api.errors import INVALID_FIELDS, NOT_JSON, build_oauth_error, flatten_errors
 from micro_projects.api.rate_limit import enforce_rate_limit
+from micro_projects.community.people.sign_in.sessions import SignedIn, resume_remembered
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.errors import TOO_LARGE, build_problem
 
@@ -35,10 +36,15 @@ _CORS = {
 def init(app: Flask) -> None:
     """Register the API. Call it after the views have been imported."""
     app.session_interface = PageSessions()
-    app.login_manager.request_loader(load_token_user)  # type: ignore[attr-defined]
+    app.login_manager.request_loader(_load_user_without_session)  # type: ignore[attr-defined]
     app.extensions["csrf"].exempt(v1)
     app.register_blueprint(v1)
     app.after_request(_add_headers)
+
+
+def _load_user_without_session(incoming: Request) -> SignedIn | None:
+    """Return the user of an API token or, outside the API, the resident whom this phone remembers."""
+    return load_token_user(incoming) if is_api_request(incoming) else resume_remembered()
 
 
 @v1.before_request

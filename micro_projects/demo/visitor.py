@@ -121,7 +121,9 @@ class Visitor:
     def sign_in(self, password: str) -> Visitor:
         """Sign this simulated user in through the sign-in page and return the same object."""
         # The help page costs far less than the home page or the tasks, which nobody would read.
-        self.submit("/sign-in?next=/help", login=self.name, password=password)
+        page = self.get("/sign-in?next=/help")
+        page.form("/sign-in").values.pop("remember", None)  # a remembered resident could not take up a role
+        self.send(page, login=self.name, password=password)
         return self
 
     def get(self, path: str) -> Page:

@@ -13,12 +13,15 @@ from flask import current_app, redirect, request, session
 from flask_login import logout_user
 from werkzeug.wrappers import Response
 
+from micro_projects.web.remembered_phone import forget_user
+
 _COOKIE = "left"
 
 
 def sign_out_and_redirect(address: str) -> Response:
     """Sign out, clear the session, increment the sign-out counter and redirect to `address`."""
     logout_user()
+    forget_user()
     session.clear()
     response = redirect(address, 303)
     response.set_cookie(

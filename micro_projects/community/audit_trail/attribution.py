@@ -24,6 +24,7 @@ ALONE = frozenset(
         *("people.stop_two_step", "people.open_by_identity", "people.join"),
         *("people.forget_contacts", "people.close_account", "people.forget_person", "delivery.choose"),
         *("places.import_calendar", "project.register_contractor", "bank.enter_account"),
+        *("people.set_password", "people.end_sign_ins"),
         *("api.authorize", "api.revoke"),
         *("people.redeem_sms_code", "people.link_wechat", "people.unlink_wechat"),
         *("delivery.send_test", "delivery.resend"),

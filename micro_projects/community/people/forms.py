@@ -33,8 +33,22 @@ class SignIn(Form):
         [required(_l("请填写密码。")), at_most(256)],
         render_kw={"autocomplete": "current-password"},
     )
+    remember = BooleanField(_l("这是我自己的手机，一年内保持登录"), default=True)
     next = HiddenField()
     submit = SubmitField(_l("登录"))
+
+
+class FirstPassword(Form):
+    """Form for the login and password of an account that was opened without them."""
+
+    login = StringField(
+        _l("账号"),
+        [required(), at_most(80)],
+        render_kw={"autocomplete": "username", "autocapitalize": "none", "spellcheck": "false"},
+    )
+    password = PasswordField(
+        _l("新密码（至少 12 个字符）"), [required(), at_most(256)], render_kw={"autocomplete": "new-password"}
+    )
 
 
 class ChangePassword(Form):

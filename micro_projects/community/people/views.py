@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from flask import current_app, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
-from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ChangePassword, SignIn
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.sign_in import two_step_views
+from micro_projects.community.people.sign_in import sessions, two_step_views
 from micro_projects.community.people.sign_in.phone_queries import list_accounts_by_phone
-from micro_projects.community.people.sign_in.sessions import SignedIn
+from micro_projects.community.people.sign_in.resident_views import ask_for_password
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables.cell_types import compact, telephone
@@ -20,6 +19,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.logout_marker import sign_out_and_redirect
+from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
 
@@ -34,7 +34,9 @@ def sign_in() -> ResponseReturnValue:
 def _render_sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
-    return render_template("community/people/sign_in.html", form=form, has_sso=has_sso)
+    return render_template(
+        "community/people/sign_in.html", form=form, has_sso=has_sso, has_new_role=sessions.was_ended_by_role()
+    )
 
 
 @bp.post("/sign-in")
@@ -74,8 +76,13 @@ def _authenticate(form: SignIn) -> Account:
 @bp.post("/sign-out")
 @allow("people.sign_out")
 def sign_out() -> ResponseReturnValue:
-    """Sign out and redirect home. This also applies to an expired session, as the browser may be shared."""
-    return sign_out_and_redirect(url_for("front.home"))
+    """Sign out and redirect home. This also applies to an expired session, as the browser may be shared.
+
+    Somebody without a password is first asked for one.
+    """
+    next_page = same_site(request.form.get("next"), url_for("front.home"))
+    question = None if request.form.get("anyway") else ask_for_password(next_page)
+    return question or sign_out_and_redirect(next_page)
 
 
 @bp.route("/account", methods=["GET", "POST"])
@@ -93,7 +100,7 @@ def account() -> ResponseReturnValue:
             new_hash = actions.hash_password(form.new.data)
             with begin_write() as at:
                 actions.change_password(get_actor(), own_account, new_hash, at)
-            login_user(SignedIn(current_user.full, own_account.epoch, current_user.two_steps))
+            sessions.renew_session(own_account.epoch)
             return redirect(url_for("people.account", changed=1), 303)
     holdings = queries.holdings(get_actor().id, now())
     page = render_template(

@@ -27,6 +27,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
+from micro_projects.web.remembered_phone import mark_as_shared
 from micro_projects.web.secret_flash import clear_secret
 
 FRAME = "voting/booths/booth_frame.html"
@@ -57,6 +58,7 @@ def _render_start_page(shift: BoothShift, form: BoothCode, status: int = 200) ->
     clear_secret(_build_cast_url(shift), now())
     response = build_private_response(Response(page, status))
     code_ticket.end(response, _build_start_url(shift))
+    mark_as_shared()
     return response
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import HiddenField, PasswordField, StringField, SubmitField
 
+from micro_projects.community.people.forms import SignIn
 from micro_projects.web.forms import Form, at_most, required
 
 
@@ -27,6 +28,7 @@ class ChoosePassword(Form):
         [required(_l("请填写密码。")), at_most(256)],
         render_kw={"autocomplete": "new-password"},
     )
+    remember = SignIn.remember
     submit = SubmitField(_l("确认密码并继续"))
 
 

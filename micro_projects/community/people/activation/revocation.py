@@ -15,13 +15,16 @@ from micro_projects.community.people.activation.notifications import (
     CHANGE_PASSWORD,
     ENDED_WITH_OFFICE,
     NEEDS_CODE,
+    NEEDS_SLIP,
     NEEDS_WAY_IN,
     PASSWORD_ENDED,
     PHONE_CORRECTED,
+    PHONE_ENDED,
 )
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.requests.rules import NEW_PHONE_WAIT
+from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import build_message
@@ -65,13 +68,16 @@ def end_wechat_link(person_id: int) -> None:
 
 def after_new_role(person_id: int, now: datetime) -> None:
     """Cancel a new role holder's activation code or staff-set password if whoever issued it has no authority over
-    the account any more, and notify them.
+    the account any more, and notify them. Access that rests on an admitted phone always ends.
 
     The caller writes the audit entry.
     """
     end_wechat_link(person_id)
     code_ended = _revoke_code_if_unauthorized(person_id, now)
-    if _clear_staff_set_password(person_id, now):
+    if rests_on_phone(person_id):
+        _clear_password(person_id)
+        _notify_new_code_needed(person_id, PHONE_ENDED, NEEDS_SLIP, now)
+    elif _clear_staff_set_password(person_id, now):
         _notify_new_code_needed(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)
     elif code_ended:
         _notify_new_code_needed(person_id, ENDED_WITH_OFFICE, NEEDS_CODE, now)
@@ -110,10 +116,15 @@ def _clear_staff_set_password(person_id: int, now: datetime) -> bool:
             [person_id], build_message(CHANGE_PASSWORD), "/account", now, at_once=True
         )
         return False
+    _clear_password(person_id)
+    return True
+
+
+def _clear_password(person_id: int) -> None:
+    """End an account's sign-ins, and make it wait for activation."""
     account = db.session.get_one(Account, person_id)
     account.password_hash = ""
     account.epoch = account.epoch + 1
-    return True
 
 
 def _can_still_help(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:

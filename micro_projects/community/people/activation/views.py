@@ -13,7 +13,7 @@ from micro_projects.community.people.activation import queries as activation_que
 from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.forms import ActivationCode
 from micro_projects.community.people.activation.models import Activation
-from micro_projects.community.people.activation.password_page import handle_password_page
+from micro_projects.community.people.activation.password_page import NEXT, handle_password_page
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.invitations import queries as invitation_queries
 from micro_projects.community.people.models import Account
@@ -42,7 +42,7 @@ def activate() -> ResponseReturnValue:
     if form.validate_on_submit():
         if invitation_queries.find_valid(form.code.data, now()):
             store_secret(INVITATION, form.code.data, now())
-            return redirect(url_for("people.join"), 303)
+            return redirect(url_for("people.join", next=request.args.get("next")), 303)
         try:
             slip = _look_up_code(form.code.data)
             if isinstance(slip, PersonRequest):
@@ -52,6 +52,7 @@ def activate() -> ResponseReturnValue:
             status = refused.refusal.status
         else:
             session.clear()
+            session[NEXT] = request.args.get("next", "")
             # the servers' clocks may differ
             session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]
             return redirect(url_for("people.choose_password"), 303)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import StringField
 
+from micro_projects.community.people.forms import SignIn
 from micro_projects.community.people.requests.forms import IdentityForm, PhoneCode
 from micro_projects.web.forms import Form, at_most, to_half_width
 
@@ -26,3 +27,4 @@ class EnterCodeForm(Form):
         description=_l("如未登记证件号码，请填写姓名。"),
         render_kw={"autocomplete": "off"},
     )
+    remember = SignIn.remember

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
-from flask_login import current_user, login_user
+from flask_login import current_user
 
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -17,10 +17,12 @@ from micro_projects.community.people.forms import SetUpTwoStep, SignInCode, Stop
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, compute_wait_minutes
 from micro_projects.community.people.sign_in import staff_limits, two_step_actions, two_step_rules
-from micro_projects.community.people.sign_in.sessions import SignedIn
+from micro_projects.community.people.sign_in.sessions import POLICY_DUE as POLICY_DUE
+from micro_projects.community.people.sign_in.sessions import SignedIn, enter_session
 from micro_projects.extensions import db
 from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now, real_now
 from micro_projects.web.errors import format_refusal_lines, translate_refusal
@@ -33,8 +35,8 @@ from micro_projects.web.transactions import begin_attempt, begin_write
 HALF = "half_signed_in"
 POLICY = "policy"
 """Form field and session key for the version of the privacy notice and terms that a sign-in form showed."""
-POLICY_DUE = "policy_due"
-"""Session key that makes pages ask the user to read and accept them."""
+_REMEMBER = "remember"
+"""Form field and session key for the wish to stay signed in on this phone."""
 SIGNED_IN_AT = "signed_in_at"
 """Session key for the Unix time of signing in, which only linking WeChat needs."""
 
@@ -94,21 +96,33 @@ def complete_sign_in(account: Account, next_page: str, two_steps: int | None = N
     return redirect(same_site(next_page, start_page), 303)
 
 
-def start_session(account: Account, two_steps: int | None = None) -> SignedIn:
+def start_session(
+    account: Account,
+    two_steps: int | None = None,
+    *,
+    remember_from: datetime | None = None,
+    shown_policy: str | None = None,
+) -> SignedIn:
     """Audit the sign-in, start a fresh session and return its user.
 
-    `two_steps` is the Unix time of code verification.
+    `two_steps` is the Unix time of code verification. A resident is remembered for a year from `remember_from`, or
+    from now if their sign-in form asked for it; role holders, counters and booths never are.
     """
     with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
         actions.record_sign_in(actor, at)
-        is_policy_due = people_hookspecs.settle_policy(actor, _get_shown_policy(), at)
+        is_policy_due = people_hookspecs.settle_policy(
+            actor, _get_shown_policy() if shown_policy is None else shown_policy, at
+        )
+    until = None
+    if (remember_from or _asks_to_be_remembered()) and not (actor.holdings or remembered_phone.is_shared()):
+        until = int(((remember_from or at) + remembered_phone.LIFE).timestamp())
     session.clear()
     if is_policy_due:
         session[POLICY_DUE] = True
-    signed_in = SignedIn(actor, account.epoch, two_steps)
-    login_user(signed_in)
+    signed_in = SignedIn(actor, account.epoch, two_steps, until)
+    enter_session(signed_in)
     staff_limits.note_activity(actor)
     notes = get_security_notes()
     notes.account = account.person_id
@@ -116,6 +130,13 @@ def start_session(account: Account, two_steps: int | None = None) -> SignedIn:
     if current_app.extensions["settings"].wechat_app:
         session[SIGNED_IN_AT] = int(at.timestamp())
     return signed_in
+
+
+def _asks_to_be_remembered() -> bool:
+    """Return whether the first sign-in step said that this is the user's own phone, as using WeChat does."""
+    if request.endpoint == "people.sign_in_code":
+        return bool(session.get(_REMEMBER))
+    return request.endpoint == "people.finish_wechat_authorisation" or bool(request.form.get(_REMEMBER))
 
 
 def _get_shown_policy() -> str | None:
@@ -128,7 +149,9 @@ def _get_shown_policy() -> str | None:
 def ask_code(account: Account, next_page: str) -> ResponseReturnValue:
     """Record in the session that the first factor passed, and redirect to the code page."""
     shown_policy = _get_shown_policy()
+    remember = _asks_to_be_remembered()
     session.clear()
+    session[_REMEMBER] = remember
     session[POLICY] = shown_policy
     session[HALF] = [account.person_id, account.epoch, now().isoformat()]
     return redirect(url_for("people.sign_in_code", next=next_page or None), 303)
@@ -197,7 +220,9 @@ def two_step() -> ResponseReturnValue:
             except Refused as refused:
                 form.code.errors = format_refusal_lines(refused)
             else:
-                login_user(SignedIn(current_user.full, account.epoch, int(at.timestamp())))
+                enter_session(
+                    SignedIn(current_user.full, account.epoch, int(at.timestamp()), current_user.until)
+                )
                 store_secret(url_for("people.spare_codes"), recovery_codes, at)
                 return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
@@ -228,5 +253,5 @@ def stop_two_step() -> ResponseReturnValue:
     _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
         two_step_actions.stop(get_actor(), at)
-    login_user(SignedIn(current_user.full, db.session.get_one(Account, get_actor().id).epoch, None))
+    enter_session(SignedIn(current_user.full, current_user.epoch, None, current_user.until))
     return redirect(url_for("people.account"), 303)

@@ -179,6 +179,8 @@ WORDS = deliberation.WORDS | {
     "people.add_resident": N_("登记一名居民"),
     "people.ask_counter": N_("申请到窗口核对本人资料"),
     "people.change_phone": N_("更换手机号"),
+    "people.set_password": N_("设置密码"),
+    "people.end_sign_ins": N_("退出其他设备"),
     "people.change_password": N_("更改密码"),
     "people.record_leave": N_("登记任职人员请假"),
     "people.request_role": N_("提交任职申请"),
