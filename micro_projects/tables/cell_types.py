@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any
 
 from micro_projects.kernel import text
+from micro_projects.kernel.id_numbers import compute_check_character, lengthen_id_number
 from micro_projects.kernel.money import Money, standardize_amount
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.rare_characters import RARE, standardize_characters
@@ -51,7 +52,6 @@ _PLACEHOLDERS = frozenset(
 )  # zh only
 _NO_AMOUNT = re.compile(r"[-—/\\]+|暂?无")  # zh only
 _OTHER_ID = re.compile(r"[0-9A-Z]{6,24}")
-_WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _MOBILE = re.compile(r"(?:\+?86|0086)?(1[0-9]{10})")
 _LANDLINE = re.compile(r"(?:\+?86)?(0(?:10|2[0-9])|0[3-9][0-9]{2})([0-9]{7,8})")
 _OTHER_PHONE = re.compile(r"\+?[0-9][0-9\-]{4,18}")
@@ -127,7 +127,7 @@ def _format_date(value: date) -> str:
 
 
 def _parse_id_number(value: Value, column_format: ColumnFormat) -> str:
-    """Parse an ID number, verifying a national one's check digit; "" for a placeholder. Raises `CellError`."""
+    """Parse an ID number, verifying and lengthening a national one; "" for a placeholder. Raises `CellError`."""
     stripped, stored_as_text = _read_identifier_text(value, column_format)
     if stripped.casefold() in _PLACEHOLDERS:
         return ""
@@ -135,12 +135,11 @@ def _parse_id_number(value: Value, column_format: ColumnFormat) -> str:
     if RESIDENT_ID.fullmatch(number):
         if number.endswith("000") and not stored_as_text:
             raise CellError(CUT)
-        total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
-        if "10X98765432"[total % 11] != number[17]:
+        if compute_check_character(number) != number[17]:
             raise CellError(WRONG_ID)
     elif not _OTHER_ID.fullmatch(number) or re.search(r"[0-9]{17}", number):
         raise CellError(NOT_ID)
-    return number
+    return lengthen_id_number(number)
 
 
 def telephone(typed: str) -> str:

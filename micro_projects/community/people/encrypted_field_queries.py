@@ -12,6 +12,7 @@ from micro_projects.community.people.models import PersonKey, PersonSecret
 from micro_projects.community.people.vault import Vault
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
+from micro_projects.kernel.id_numbers import list_id_forms
 
 _BATCH_SIZE = 30_000
 """People per query; SQLite allows 32,766 parameters and PostgreSQL 65,535."""
@@ -26,9 +27,13 @@ def person_with(kind: str, value: str) -> int | None:
     """Return the id of a person whose field `kind` (phone, national_id) has this value, by blind index; None if
     there is none.
     """
+    forms = list_id_forms(value) if kind == "national_id" else [value]
+    indexes = [vault().index(kind, form) for form in forms]
     query = select(PersonSecret.person_id).where(
-        PersonSecret.kind == kind, PersonSecret.blind_index == vault().index(kind, value)
+        PersonSecret.kind == kind, PersonSecret.blind_index.in_(indexes)
     )
+    if len(indexes) > 1:
+        query = query.order_by(PersonSecret.blind_index != indexes[0])
     return db.session.scalar(query.limit(1))
 
 

@@ -48,6 +48,7 @@ from micro_projects.db.query_cache import as_text, built_once, get_alias
 from micro_projects.db.transactions import read_alone
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
+from micro_projects.kernel.id_numbers import list_id_forms
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
@@ -380,16 +381,19 @@ def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
 
 
 def find_by_national_ids(national_ids: Sequence[str]) -> dict[str, int]:
-    """Return person ids by national ID number, omitting unknown numbers; one query per 500."""
-    by_index = {vault().index("national_id", number): number for number in national_ids}
+    """Return person ids by national ID number in either form, omitting unknown numbers; one query per 500."""
     found_ids: dict[str, int] = {}
-    wanted = list(by_index)
-    for start in range(0, len(wanted), 500):
+    for start in range(0, len(national_ids), 500):
+        forms = [
+            (number, vault().index("national_id", form))
+            for number in national_ids[start : start + 500]
+            for form in reversed(list_id_forms(number))  # the current form wins
+        ]
         query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
-            PersonSecret.kind == "national_id", PersonSecret.blind_index.in_(wanted[start : start + 500])
+            PersonSecret.kind == "national_id", PersonSecret.blind_index.in_([index for _, index in forms])
         )
-        for index, person_id in db.session.execute(query):
-            found_ids[by_index[index or b""]] = person_id
+        owners = {row[0]: row[1] for row in db.session.execute(query)}
+        found_ids |= {number: owners[index] for number, index in forms if index in owners}
     return found_ids
 
 

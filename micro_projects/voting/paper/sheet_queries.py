@@ -16,6 +16,7 @@ from micro_projects.community.people.roll.households import list_spellings
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
+from micro_projects.kernel.id_numbers import list_id_forms
 from micro_projects.kernel.refusal import N_, Refusal, require_found
 from micro_projects.tables.cell_types import compact
 from micro_projects.voting.paper import queries
@@ -186,7 +187,7 @@ def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
         .where(RollEntry.place_id == round_.place_id)
     )
     vault = people_queries.vault()
-    hashes = [vault.index("national_id", variant) for variant in (typed, compact(typed))]
+    hashes = [vault.index("national_id", variant) for variant in (typed, *list_id_forms(compact(typed)))]
     hashes += [vault.index("phone", variant) for variant in phone_forms(typed)]
     by_secret = select(PersonSecret.person_id).where(
         PersonSecret.kind.in_(("national_id", "phone")), PersonSecret.blind_index.in_(hashes)

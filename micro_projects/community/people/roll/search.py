@@ -17,6 +17,7 @@ from micro_projects.community.people.rules import NO_ENTRY, SHARED_PHONE
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import text
+from micro_projects.kernel.id_numbers import list_id_forms
 from micro_projects.kernel.refusal import require
 
 SHOWN = 20
@@ -191,7 +192,7 @@ def _find_by_full_number(place_id: int, search_texts: Iterable[str]) -> dict[str
     lines = {}
     for line in search_texts:
         for kind in ("national_id", "phone"):
-            for spelling in {blind_index_rules.plain(line), line.strip()}:
+            for spelling in {*list_id_forms(blind_index_rules.plain(line)), line.strip()}:
                 lines[vault.index(kind, spelling)] = line
     query = (
         select(PersonSecret.blind_index, RollEntry.id)
