@@ -13,7 +13,7 @@ from micro_projects.community.people.encrypted_field_queries import sealed_field
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import Account, Person, RoleHolding, RollEntry
-from micro_projects.community.people.roll import households
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.rules import UNNAMED
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -71,6 +71,12 @@ def list_choices(place: Place) -> list[KnownPerson]:
     return _load_matching(is_listed, Account.closed_at.is_(None))
 
 
+def list_unlisted_holders(place: Place) -> list[KnownPerson]:
+    """Return the people on no roll who were ever in office in or above an area."""
+    holders = _select_holders(queries.list_ancestor_paths(place.path))
+    return _load_matching(Person.id.in_(holders), RollEntry.id.is_(None), Account.closed_at.is_(None))
+
+
 def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> list[KnownPerson]:
     """Return the people of this name on an area's roll, or ever in office in or above it.
 
@@ -88,24 +94,42 @@ def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> lis
 def find_person(
     place: Place, name: str, *, phone: str = "", household: str = "", with_former: bool = False
 ) -> KnownPerson | None:
-    """Return the namesake whom the details confirm, or else do not contradict. Raises `Refused` if several fit."""
+    """Return the namesake whom the details confirm, or else the only one, unless they contradict.
+
+    Raises `Refused` if several fit.
+    """
     people = list_namesakes(place, name, with_former=with_former)
-    homes = {household, *households.list_spellings(place.id, household)} if people and household else set()
-    fitting = [
-        person
-        for person in people
-        if phone_forms(phone) & phone_forms(person.phone) or person.household in homes
-    ] or [person for person in people if not ((phone and person.phone) or (household and person.household))]
-    require(len(fitting) < 2, AMBIGUOUS_NAME, name=name)
-    return fitting[0] if fitting else None
+    if not (phone or household):
+        return _require_unambiguous(people, name)
+    if confirmed := _filter_confirmed(people, phone, household):
+        return _require_unambiguous(confirmed, name)
+    # among namesakes, a mistyped detail must not select the one of whom nothing is known
+    if len(people) != 1 or (phone and people[0].phone) or (household and people[0].household):
+        return None
+    return people[0]
 
 
 def find_typed(place: Place, typed: str, *, with_former: bool = False) -> KnownPerson | None:
-    """Return the person meant by a full name, which a phone number or household may follow."""
+    """Return the person meant by a full name. A phone number or household that follows it must be theirs."""
     if person := find_person(place, typed, with_former=with_former):
         return person
     name, _space, detail = typed.rpartition(" ")
-    return find_person(place, name, phone=detail, household=detail, with_former=with_former) if name else None
+    people = list_namesakes(place, name, with_former=with_former) if name else []
+    return _require_unambiguous(_filter_confirmed(people, detail, detail), name)
+
+
+def _filter_confirmed(people: Sequence[KnownPerson], phone: str, household: str) -> list[KnownPerson]:
+    return [
+        person
+        for person in people
+        if phone_forms(phone) & phone_forms(person.phone)
+        or compare_flats(household, person.household) is FlatMatch.SAME
+    ]
+
+
+def _require_unambiguous(people: Sequence[KnownPerson], name: str) -> KnownPerson | None:
+    require(len(people) < 2, AMBIGUOUS_NAME, name=name)
+    return people[0] if people else None
 
 
 def resolve_roll_code(by: Actor, place_id: int, typed: str) -> str:
