@@ -24,7 +24,7 @@
       words(one.lead + "\n" + d.way)
       block(above: 0.85em, below: 0.85em, text(size: 30pt, tracking: 0.06em, heavy(weight: 0.4pt, one.code)))
       text(size: 11pt, heavy(weight: 0.2pt, words(d.until)) + text(fill: soft, words(d.note)))
-      block(above: 0.5em, text(size: 9pt, fill: soft, words(d.at("privacy", default: "") + "\n" + d.at("operator", default: ""))))
+      block(above: 0.5em, text(size: 9pt, fill: soft, words(d.at("purpose", default: "") + "\n" + d.at("privacy", default: "") + "\n" + d.at("operator", default: ""))))
     }),
     image(bytes(one.square), format: "svg", width: 38mm, alt: d.square_alt),
   ))

@@ -1,9 +1,10 @@
-"""Printed activation slips (开通单), four per A4 page, generated in memory and never stored."""
+"""Printed activation slips (开通单), per person or per household, generated in memory and never stored."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
+from itertools import groupby
 from typing import Any
 
 from flask import current_app
@@ -12,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation.rules import GROUP, LIFE
+from micro_projects.community.people.roll.rules import is_none
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import base32
@@ -24,9 +26,10 @@ from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 ADDRESS = "/activate"
 """Short, because users type it from paper."""
+_PEOPLE_PER_SLIP = 3
 
 
-def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
+def slips(place: Place, drawn: Mapping[int, str], now: datetime, *, by_household: bool = False) -> bytes:
     """Render a PDF of activation slips for `drawn` (plaintext codes by person id), in that order. Four queries.
 
     The audit entry for issuing the codes accounts for decrypting the names.
@@ -41,8 +44,20 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
             | {"to": _format_address_line(addresses.get(person_id))}
             for person_id, code in drawn.items()
         ]
+    if by_household:
+        data["households"] = _group_by_household(data.pop("slips"))
     with acquire_slot():
-        return typeset("activation_slips", data, dated=now)
+        return typeset("household_slips" if by_household else "activation_slips", data, dated=now)
+
+
+def _group_by_household(personal_slips: list[dict[str, Any]]) -> list[list[dict[str, Any]]]:
+    """Return the people on each household's slip. A large household gets several, and people without one their own."""
+    groups = []
+    for household, neighbours in groupby(personal_slips, key=lambda slip: slip["to"]):
+        members = list(neighbours)
+        size = 1 if is_none(household) else _PEOPLE_PER_SLIP
+        groups += [members[start : start + size] for start in range(0, len(members), size)]
+    return groups
 
 
 def _format_address_line(address: activation_queries.SlipAddress | None) -> str:
@@ -70,6 +85,9 @@ def _build_instructions(now: datetime) -> dict[str, Any]:
     """Return the instruction texts printed on every account activation slip, as template data."""
     display_url = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {
+        "purpose": _("民生微实事：社区的事由居民提议、商量、决定，花的每一笔钱都可查。"),
+        "household_way": _("每人扫描本人的二维码，或打开 %(address)s 输入激活码。", address=display_url),
+        "household_note": _("请勿使用家人的激活码，也不要拍照转发。"),
         "way": _("请用手机扫描右侧二维码，或打开 %(address)s，输入以下激活码：", address=display_url),
         "privacy": _(
             "隐私政策：%(site)s/privacy；使用条款：%(site)s/terms", site=display_url.removesuffix(ADDRESS)

@@ -46,11 +46,22 @@ def print_slips(place: str) -> ResponseReturnValue:
                 for person in activation_queries.own_officials(get_actor(), area.path, now())
                 if not person.slip_until
             ]
+        elif form.who.data == "households":
+            return issue_slips_pdf(area, _list_next_households(area), by_household=True)
         else:
             waiting = activation_queries.residents(area.id, now(), activation_rules.MOST)
         return issue_slips_pdf(area, [person.person_id for person in waiting[: activation_rules.MOST]])
     except Refused as refused:
         return _render_slips_page(area, format_refusal_lines(refused)), refused.refusal.status
+
+
+def _list_next_households(community: Place) -> list[int]:
+    """Return the ids of the residents for the next file of slips, which does not end within a household."""
+    waiting = activation_queries.residents(community.id, now(), activation_rules.MOST + 1)
+    if len(waiting) > activation_rules.MOST:
+        next_household = waiting.pop().role  # a resident's `role` holds their household
+        waiting = [resident for resident in waiting if resident.role != next_household] or waiting
+    return [resident.person_id for resident in waiting]
 
 
 @bp.post("/people/<place>/slips/<token>")
@@ -112,14 +123,14 @@ def sent_code(place: str, token: str) -> str:
     )
 
 
-def issue_slips_pdf(place: Place, person_ids: Sequence[int]) -> Response:
+def issue_slips_pdf(place: Place, person_ids: Sequence[int], *, by_household: bool = False) -> Response:
     """Issue codes for these people and return their slips as a PDF response, rendered before the write lock is
     taken.
     """
     require(person_ids, activation_rules.NO_SLIPS)
     new_codes = actions.generate_codes(person_ids)
     actions.require_help(get_actor(), place, new_codes, now())
-    pdf = slip_pdf.slips(place, new_codes, now())
+    pdf = slip_pdf.slips(place, new_codes, now(), by_household=by_household)
     with begin_write() as at:
         actions.issue(get_actor(), place, new_codes, at)
     response = Response(pdf, mimetype="application/pdf")
