@@ -7,13 +7,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import date, datetime
+from itertools import combinations
 from typing import NamedTuple
 
 from flask import current_app
 from sqlalchemy import ColumnElement, and_, inspect, select
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
-from micro_projects.community.people import merge_actions, queries
+from micro_projects.community.people import double_queries, merge_actions, queries
 from micro_projects.community.people.leave import rules as leave_rules
 from micro_projects.community.people.leave.models import Substitution
 from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
@@ -183,13 +184,31 @@ def check_substitutions() -> Iterator[Finding]:
 
 def one_person_each() -> Iterator[Finding]:
     """Yield a finding for each person registered more than once, who could vote or sign a payment twice."""
-    for person_ids in merge_actions.doubles():
+    certain = list(merge_actions.doubles())
+    for person_ids in certain:
         kept_token, *doubles = (person.token for person in queries.persons(person_ids))
         commands = "; ".join(f"micro-projects people join {kept_token} {double}" for double in doubles)
         yield Finding(
             "one person",
             f"the same person is registered {len(person_ids)} times; to merge the records: {commands}",
         )
+    reported = {pair for group in certain for pair in combinations(sorted(group), 2)}
+    for pairs, evidence, remedy in (
+        (double_queries.find_doubles_by_flat(), "flats that may be the same", "flats or ID numbers"),
+        (
+            double_queries.find_doubles_by_id_form(),
+            "the 15- and 18-digit forms of one ID number",
+            "ID numbers",
+        ),
+    ):
+        for pair in sorted(set(pairs) - reported):
+            kept, double = queries.persons(pair)
+            flats = " and ".join(entry.household for entry in map(queries.entry_of, pair) if entry)
+            yield Finding(
+                "one person",
+                f"two people named {kept.public_name} ({flats or 'on no roll'}) have {evidence}; if they are "
+                f"one: micro-projects people join {kept.token} {double.token}; if not, enter their {remedy} in full",
+            )
 
 
 def own_key() -> Iterator[Finding]:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from micro_projects.community.people.roll.blind_index_rules import PART, part_of, plain
+from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.rules import RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.rows import Fault
@@ -51,6 +52,11 @@ class ImportedLine:
     number: bytes | None
     phone: bytes | None
 
+    @property
+    def key(self) -> bytes:
+        """What identifies the line within its file: the hash of its ID number, or else its row."""
+        return self.number or b"row %d" % self.line.line
+
 
 @dataclass(frozen=True, slots=True)
 class ResidentChange:
@@ -87,15 +93,17 @@ class Comparison:
         return [change for change in self.changed if what in change.what]
 
 
-def compare(brought: Sequence[ImportedLine], standing: Sequence[CurrentResident]) -> Comparison:
+def compare(
+    brought: Sequence[ImportedLine], standing: Sequence[CurrentResident], *, needs_id_number: bool = True
+) -> Comparison:
     """Match the file's lines to the current residents and classify the differences."""
     pairs, new, unmatched = _pair_by_id_number(brought, standing)
-    for fits in (_is_same_person, _may_be_same_person):
+    for fits in (_is_same_person, _may_be_same_person, _is_recognized):
         name_pairs, new, unmatched = _pair_by_name(new, unmatched, fits)
         pairs += name_pairs
     comparison = Comparison([], unmatched, changed=[], older=[], same=0, faults=[])
     for newcomer in new:
-        if newcomer.number is None:
+        if newcomer.number is None and needs_id_number:
             comparison.faults.append(Fault(newcomer.line.line, NO_NUMBER))
         else:
             comparison.new.append(newcomer)
@@ -169,7 +177,14 @@ def _is_same_person(resident: CurrentResident, now: ImportedLine) -> bool:
         return True
     if is_none(resident.household) and (now.number or now.phone) and not (dated or same_phone):
         return False  # a name alone must not change an account's ID or phone number
-    return plain(resident.household) == plain(now.line.household) and may_be_one(resident.part, part)
+    flat = now.line.household
+    is_same_flat = plain(resident.household) == plain(flat) or folded(resident.household) == folded(flat)
+    return is_same_flat and may_be_one(resident.part, part)
+
+
+def _is_recognized(resident: CurrentResident, now: ImportedLine) -> bool:
+    """Return whether staff said that the line is this resident, and no ID number contradicts them."""
+    return now.line.same_as == f"entry:{resident.entry_id}" and not (resident.number and now.number)
 
 
 def may_be_one(part: str, other: str) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from micro_projects.tables import Column, Table, cell_types
 
@@ -77,3 +78,11 @@ HOME = Table(
 WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST, warn_about=_GONE)
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
 """Headings of door numbers, which recur in every building."""
+
+
+def relax_id_column(table: Table) -> Table:
+    """Return a roll table for a community that does not use ID numbers, where their column may be missing."""
+    columns = (
+        replace(column, required=False) if column.key == "national_id" else column for column in table.columns
+    )
+    return replace(table, columns=tuple(columns))

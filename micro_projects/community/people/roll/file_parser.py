@@ -9,7 +9,7 @@ from datetime import datetime
 
 from micro_projects import tables
 from micro_projects.community.people.roll import household_rules, rules
-from micro_projects.community.people.roll.file_columns import DOORS, HOME, ROLL, WITH_HOME
+from micro_projects.community.people.roll.file_columns import DOORS, HOME, ROLL, WITH_HOME, relax_id_column
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -18,6 +18,7 @@ from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.cell_types import compact
 from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.delimited import MARKS
 from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
@@ -25,6 +26,9 @@ from micro_projects.web.import_feedback import FIRST, ImportPreview, build_previ
 from micro_projects.web.import_feedback import fault as fault_said
 
 SAMPLE = ROLL.sample
+SAME_AS = "same_as"
+"""The key in `Choices.meanings` of staff's answers about namesakes, by row number."""
+_LIST_NUMBER = re.compile(r"^[^\S\n]*(?:[0-9]{1,4}[.．、)）](?![0-9])[^\S\n]*)?", re.MULTILINE)  # zh only
 BESIDE = N_(
     "以下各列仅用于区分住户，不单独保存：%(heading)s。系统将在“房号”“门牌号”前加上小区、楼栋和单元，作为户号。"
 )
@@ -52,7 +56,8 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
 
     Raises `Refused` if it is unreadable.
     """
-    table = read_table(tables.read_workbook(data), told)
+    book = tables.read_workbook(data if place.needs_id_number else _split_typed_list(data))
+    table = read_table(book, told, needs_id_number=place.needs_id_number)
     community_grids = place_queries.grids(place.id)
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
@@ -75,7 +80,25 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
         if fault.line not in children
     ]
     adults = [line for line in lines if line.line not in children]
-    return ParsedRoll(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
+    if answers := tables.Choices.of(told).meanings.get(SAME_AS):
+        adults = [replace(line, same_as=answers.get(str(line.line), "")) for line in adults]
+    return ParsedRoll(adults, faults, sorted(children), build_preview(table, get_table(place), told, faults))
+
+
+def get_table(place: Place) -> tables.Table:
+    """Return the columns of a community's roll file."""
+    return WITH_HOME if place.needs_id_number else relax_id_column(WITH_HOME)
+
+
+def _split_typed_list(data: bytes) -> bytes:
+    """Turn a list typed with spaces, and perhaps numbered as in a chat, into a table; return other files unchanged."""
+    try:
+        text = data.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        return data
+    if any(mark in text for mark in MARKS + "<\0"):
+        return data
+    return "\n".join("\t".join(row.split()) for row in _LIST_NUMBER.sub("", text).splitlines()).encode()
 
 
 def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
@@ -96,20 +119,23 @@ def _is_door_number_heading(heading: str) -> bool:
     return name in DOORS or re.search("^@|门牌|房间|室|(?<!楼栋)房号", name) is not None  # zh only
 
 
-def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.ParsedTable:
+def read_table(
+    book: tables.Workbook, told: Mapping[str, str] | None, *, needs_id_number: bool = True
+) -> tables.ParsedTable:
     """Read the roll table with its address columns, or without them if only they cause errors."""
+    with_home, roll = (WITH_HOME, ROLL) if needs_id_number else map(relax_id_column, (WITH_HOME, ROLL))
     try:
-        with_address = tables.read(book, WITH_HOME, told)
+        with_address = tables.read(book, with_home, told)
     except Refused as refused:
         try:
-            return tables.read(book, ROLL, told)
+            return tables.read(book, roll, told)
         except Refused:
             raise refused from None
     address_headings = [heading for key, heading in with_address.written.items() if key in HOME]
     if (
         address_headings
         and with_address.faults
-        and not (without_address := tables.read(book, ROLL, told)).faults
+        and not (without_address := tables.read(book, roll, told)).faults
     ):
         return without_address
     notes = [tables.Note(BESIDE, {"heading": "、".join(address_headings)})] if address_headings else []

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from enum import Enum
+from functools import lru_cache
 
 from micro_projects.tables.cell_types import compact, says_none
 
@@ -53,6 +54,7 @@ def compare_flats(first: str, second: str) -> FlatMatch:
     return FlatMatch.DIFFERENT
 
 
+@lru_cache(maxsize=4096)
 def folded(household: str) -> str:
     """Return a flat's canonical spelling: ``三栋0502室`` and ``3#502`` both give ``3-502``."""  # zh only
     if household.isascii() and household.isdigit():  # 0101 may be a serial number while 101 is a door

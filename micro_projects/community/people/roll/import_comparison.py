@@ -10,11 +10,12 @@ from typing import NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects.community.people import queries
+from micro_projects.community.people import directory, queries
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.identity import by_phone, phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
-from micro_projects.community.people.roll import change_detection, household_rules
+from micro_projects.community.people.roll import change_detection, household_rules, namesake_rules
+from micro_projects.community.people.roll.blind_index_rules import plain
 from micro_projects.community.people.roll.comparison_rules import (
     NUMBER,
     NUMBER_OF_ANOTHER,
@@ -24,11 +25,13 @@ from micro_projects.community.people.roll.comparison_rules import (
     ImportedLine,
     compare,
 )
+from micro_projects.community.people.roll.namesake_rules import Candidate, Doubt
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.id_numbers import list_id_forms
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
 from micro_projects.tables.rows import Fault
@@ -59,7 +62,7 @@ class Renewal:
     place: Place
     comparison: Comparison
     persons: Mapping[bytes, int]
-    """Ids of newcomers who already exist (through a role or an earlier roll), by ID number hash."""
+    """Ids of newcomers who already exist (through a role or an earlier roll), by `ImportedLine.key`."""
     elsewhere: Mapping[int, OtherRollEntry]
     """The entries of those newcomers who are on another community's roll, by person id."""
     seen: int
@@ -79,12 +82,14 @@ class Renewal:
     respelt: dict[str, str] = field(default_factory=dict)
     numberless: Container[bytes | None] = field(default=(), repr=False)
     """The keys of `persons` that were matched only by name and phone."""
+    undecided: Sequence[Doubt] = field(default=(), repr=False)
+    """The new lines that may be somebody already listed; each is also a fault."""
 
     def guesses(self) -> list[Note]:
         """Return a warning for each new line of the imported roll that was matched to an existing person only by
         name and phone.
         """
-        lines = (imported.line for imported in self.comparison.new if imported.number in self.numberless)
+        lines = (imported.line for imported in self.comparison.new if imported.key in self.numberless)
         return [Note(BY_PHONE, {"line": line.line, "name": line.name}) for line in lines]
 
     def doubts(self) -> list[Note]:
@@ -94,7 +99,7 @@ class Renewal:
     @property
     def arrivals(self) -> list[tuple[ImportedLine, OtherRollEntry]]:
         """Return the newcomers who are still on another community's roll, with their entries there."""
-        pairs = ((imported, self.persons.get(imported.number or b"", 0)) for imported in self.comparison.new)
+        pairs = ((imported, self.persons.get(imported.key, 0)) for imported in self.comparison.new)
         return [(imported, self.elsewhere[person]) for imported, person in pairs if person in self.elsewhere]
 
     def digest(self) -> str:
@@ -116,25 +121,25 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
     Six queries, plus a few per 500 new or changed residents.
     """
     since = change_detection.get_last_audit_id()
-    vault = queries.vault()
     on_roll = load_current_residents(place.id)
     if any(line.bare for line in lines):
         grids = {grid.id: grid.name for grid in place_queries.grids(place.id)}
         lines = [*household_rules.with_grids(lines, on_roll, grids)]
     lines, respelt = household_rules.as_on_roll(lines, on_roll)
-    imported_lines = [
-        ImportedLine(
-            line,
-            vault.index("national_id", line.national_id) if line.national_id else None,
-            vault.index("phone", line.phone) if line.phone else None,
-        )
-        for line in lines
-    ]
-    comparison = compare(imported_lines, on_roll)
-    persons = find_by_number_hashes([imported.number for imported in comparison.new if imported.number])
+    if not place.needs_id_number:
+        lines = namesake_rules.drop_repeated_lines(lines)
+    imported_lines = _hash_lines(lines, on_roll)
+    comparison = compare(imported_lines, on_roll, needs_id_number=place.needs_id_number)
+    persons = _find_number_owners(comparison.new)
     numberless = _match_by_name_and_phone(comparison, persons, on_roll)
     persons |= numberless
-    protected_ids = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
+    officials = {} if place.needs_id_number else _load_unlisted_officials(place, set(persons.values()))
+    recognized = namesake_rules.link_officials(
+        [imported for imported in comparison.new if imported.key not in persons], officials
+    )
+    persons |= recognized
+    unproven_ids = [*numberless.values(), *recognized.values()]
+    protected_ids = in_office_beyond(by, place.path, unproven_ids, now()) if by.person_id else set()
     outdated = {imported: _strip_phone(imported) for imported in _find_outdated_phones(comparison, persons)}
     in_office = _protect_role_holders(by, place, comparison, persons) if by.person_id else {}
     in_office = {
@@ -143,7 +148,11 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
         if replacement.line != outdated.get(imported, imported).line
     }
     if replacements := outdated | in_office:
-        comparison = compare([replacements.get(imported, imported) for imported in imported_lines], on_roll)
+        imported_lines = [replacements.get(imported, imported) for imported in imported_lines]
+        comparison = compare(imported_lines, on_roll, needs_id_number=place.needs_id_number)
+    undecided: list[Doubt] = []
+    if not place.needs_id_number:
+        comparison, undecided = namesake_rules.settle_namesakes(comparison, on_roll, officials, persons)
     comparison.faults.extend(_find_id_number_clashes(comparison))
     other_entries = _load_current_entries(list(persons.values()))
     incoming_ids = [person for person in persons.values() if person not in protected_ids]
@@ -152,32 +161,75 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
     )
     skipped_counts = len(replacements) - len(in_office), len(in_office) + len(protected_ids)
     return Renewal(
-        place, comparison, persons, other_entries, since, keys, *skipped_counts, lines, respelt, numberless
+        place,
+        comparison,
+        persons,
+        other_entries,
+        since,
+        keys,
+        *skipped_counts,
+        lines,
+        respelt,
+        numberless,
+        undecided,
     )
+
+
+def _hash_lines(lines: Sequence[RollLine], on_roll: Sequence[CurrentResident]) -> list[ImportedLine]:
+    """Return the lines with their hashes; an ID number is hashed in the form in which the roll has it."""
+    vault = queries.vault()
+    stored = {resident.number for resident in on_roll}
+
+    def hash_number(number: str) -> bytes:
+        hashes = [vault.index("national_id", form) for form in list_id_forms(number)]
+        return next((index for index in hashes if index in stored), hashes[0])
+
+    return [
+        ImportedLine(
+            line,
+            hash_number(line.national_id) if line.national_id else None,
+            vault.index("phone", line.phone) if line.phone else None,
+        )
+        for line in lines
+    ]
+
+
+def _find_number_owners(lines: Sequence[ImportedLine]) -> dict[bytes, int]:
+    """Return, by line key, the ids of the people who have the lines' ID numbers."""
+    keys = {imported.line.national_id: imported.key for imported in lines if imported.line.national_id}
+    return {keys[number]: owner for number, owner in queries.find_by_national_ids([*keys]).items()}
+
+
+def _load_unlisted_officials(place: Place, matched_ids: Container[int]) -> dict[str, list[Candidate]]:
+    """Return by name the office holders who are on no roll, other than those that the file already matches."""
+    by_name = defaultdict(list)
+    for official in directory.list_unlisted_holders(place):
+        if official.id not in matched_ids:
+            by_name[plain(official.name)].append(Candidate("person", official.id))
+    return by_name
 
 
 def _match_by_name_and_phone(
     comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[CurrentResident]
 ) -> dict[bytes, int]:
-    """Return person ids, by the file's ID number hash, for new lines of an imported roll that uniquely match
+    """Return person ids, by line key, for new lines of an imported roll that uniquely match
     someone by name and phone.
     """
-    matches = by_phone([None if imported.number in persons else imported.line for imported in comparison.new])
+    matches = by_phone([None if imported.key in persons else imported.line for imported in comparison.new])
     match_counts = Counter([*matches, *(resident.person_id for resident in on_roll)])
     return {
-        imported.number: person
+        imported.key: person
         for imported, person in zip(comparison.new, matches, strict=True)
-        if imported.number and person and match_counts[person] == 1
+        if person and match_counts[person] == 1
     }
 
 
 def _find_id_number_clashes(comparison: Comparison) -> list[Fault]:
     """Return a fault for each line that would give a resident another person's ID number."""
-    lines = {change.now.number: change.now.line.line for change in comparison.of(NUMBER) if change.now.number}
-    return [
-        Fault(line, NUMBER_OF_ANOTHER)
-        for line in sorted(lines[number] for number in find_by_number_hashes([*lines]))
-    ]
+    lines = [change.now for change in comparison.of(NUMBER)]
+    owners = _find_number_owners(lines)
+    rows = sorted(imported.line.line for imported in lines if imported.key in owners)
+    return [Fault(row, NUMBER_OF_ANOTHER) for row in rows]
 
 
 def _strip_phone(imported: ImportedLine) -> ImportedLine:
@@ -193,9 +245,9 @@ def _protect_role_holders(
     """
     changes = {change.was.person_id: change for change in comparison.changed if change.what & {NUMBER, PHONE}}
     arrivals = {
-        persons[imported.number]: imported
+        persons[imported.key]: imported
         for imported in comparison.new
-        if imported.phone and imported.number and imported.number in persons
+        if imported.phone and imported.key in persons
     }
     protected_ids = in_office_beyond(by, place.path, [*changes, *arrivals], now())
     replacements = {}
@@ -216,11 +268,7 @@ def _protect_role_holders(
 def _find_outdated_phones(comparison: Comparison, persons: Mapping[bytes, int]) -> list[ImportedLine]:
     """Return the lines that would restore a phone number that its owner or staff have replaced."""
     lines = {change.was.person_id: change.now for change in comparison.of(PHONE)}
-    lines |= {
-        persons[imported.number]: imported
-        for imported in comparison.new
-        if imported.number and imported.number in persons
-    }
+    lines |= {persons[imported.key]: imported for imported in comparison.new if imported.key in persons}
     ids = list(lines)
     outdated = []
     for start in range(0, len(ids), 500):

@@ -66,7 +66,7 @@ def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
     incoming = []
     for imported in renewal.comparison.new:
         number = imported.number or b""
-        person = renewal.persons.get(number)
+        person = renewal.persons.get(imported.key)
         other_entry = renewal.elsewhere.get(person) if person else None
         if other_entry is None or arrivals:
             incoming.append(
@@ -119,9 +119,10 @@ def encrypt_corrections(
         line = change.now.line
         key = renewal.keys[change.was.person_id]
         in_full = key.shown == change.was.name
+        has_longer_number = len(part_of(line.national_id)) > len(change.was.part)
         new_values = {
             "name": line.name if NAME in change.what else "",
-            "national_id": line.national_id if NUMBER in change.what or not change.was.part else "",
+            "national_id": line.national_id if NUMBER in change.what or has_longer_number else "",
             "phone": line.phone if PHONE in change.what else "",
         }
         corrections.append(

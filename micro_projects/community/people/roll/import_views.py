@@ -23,6 +23,7 @@ from micro_projects.community.people.roll.file_columns import WITH_HOME
 from micro_projects.community.people.roll.file_parser import ParsedRoll
 from micro_projects.community.people.roll.import_comparison import Renewal
 from micro_projects.community.people.roll.import_worker import may_transfer_residents, purpose
+from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
 from micro_projects.community.people.roll.rules import (
     NO_IMPORT,
     PENDING_GONE,
@@ -107,18 +108,34 @@ def import_roll_post(place: str) -> ResponseReturnValue:
             form,
             refused.refusal.status,
             (),
-            build_column_questions(WITH_HOME, refused, choices),
+            build_column_questions(file_parser.get_table(community), refused, choices),
             token,
         )
     renewal = (
         None if parsed.faults else import_comparison.compare_with_roll(community, parsed.lines, get_actor())
     )
     faults = renewal.comparison.faults if renewal else parsed.faults
+    if renewal and faults and len(renewal.undecided) == len(faults):
+        return _render_namesake_page(parsed, renewal, token)
     if faults or renewal is None:
         return _render_upload_page(
             community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token
         )
     return _render_preview(parsed, renewal, token)
+
+
+def _render_namesake_page(parsed: ParsedRoll, renewal: Renewal, token: str) -> str:
+    """Ask which lines are people already listed. The answers return with the other choices about the file."""
+    return render_template(
+        "community/people/roll/roll_namesakes.html",
+        place=renewal.place,
+        doubts=renewal.undecided[:MOST_NAMED],
+        doubt_count=len(renewal.undecided),
+        file_preview=parsed.shown,
+        token=token,
+        answer_key=file_parser.SAME_AS,
+        somebody_else=SOMEBODY_ELSE,
+    )
 
 
 def _render_preview(
@@ -139,6 +156,7 @@ def _render_preview(
         partial=len(comparison.gone) * 5 > roll_size,
         roll_size=roll_size,
         children=len(parsed.children),
+        repeated=len(parsed.lines) - len(renewal.lines),
         outdated=renewal.outdated,
         in_office=renewal.in_office,
         guesses=[note(warning) for warning in renewal.guesses()],

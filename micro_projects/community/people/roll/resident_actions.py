@@ -13,18 +13,21 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.identity import keep_number, match_people, phone_forms
-from micro_projects.community.people.invitations.queries import find_person
 from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import blind_index, households, import_encryption, resident_rules
+from micro_projects.community.people.roll.flat_queries import find_namesakes
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import public_name
+from micro_projects.web import slips
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,8 +49,8 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.derive_age_band_and_sex(said.national_id, now.astimezone(ZONE).date())
     person_id = match_people([said])[0]
-    if not said.national_id:
-        person_id = find_person(place.id, said.name, said.phone, said.household)
+    if person_id is None and not (said.national_id and place.needs_id_number):
+        _check_namesakes(place, said)
     corrections = Details()
     if person_id is not None:
         require_on_none(person_id, place)
@@ -69,6 +72,21 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     else:
         blind_index.put(blind_index.prepare([entry]))
     return entry
+
+
+def _check_namesakes(place: Place, details: Details) -> None:
+    """Refuse a name that is listed at the same flat, and warn where it may be. ID numbers tell namesakes apart."""
+    namesakes = find_namesakes(place.id, [details.name])[details.name]
+    person_ids = [namesake.person_id for namesake in namesakes]
+    distinct_ids = queries.secrets(person_ids, "national_id") if details.national_id else {}
+    for namesake in namesakes:
+        match = compare_flats(details.household, namesake.flat)
+        if match is not FlatMatch.DIFFERENT and namesake.person_id not in distinct_ids:
+            is_listed = match is FlatMatch.SAME and not details.national_id
+            require(not is_listed, resident_rules.HERE_ALREADY, household=namesake.flat)
+            slips.warn(
+                build_message(resident_rules.MAY_BE_LISTED, name=namesake.name, household=namesake.flat)
+            )
 
 
 def _find_changed_details(person_id: int, details: Details) -> Details:

@@ -23,6 +23,7 @@ DIED = re.compile(
 )
 """Matches a reason that says only that the resident died; a longer one may be about someone else."""
 
+MAY_BE_LISTED = N_("名册中已有%(name)s（%(household)s），可能是同一人。如为同一人，请勿重复列入。")
 HERE_ALREADY = Refusal(
     "on_this_roll",
     N_("该居民已在本社区名册中，户号为%(household)s。"),

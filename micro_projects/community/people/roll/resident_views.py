@@ -92,7 +92,7 @@ def add_resident_post(place: str) -> ResponseReturnValue:
         lambda at: resident_actions.add_resident(get_actor(), community, form.details(), at),
         lambda refused: _render_add_page(community, form, format_refusal_lines(refused)),
         build_next_url,
-        within=begin_write,
+        within=partial(publish, optional=True),
     )
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.community.people.roll.file_columns import HOME
+from micro_projects.kernel.id_numbers import compute_check_character
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.tables.cell_types import compact, says_none
@@ -48,8 +49,6 @@ _NO_NUMBER = N_("未填写证件号码。")
 _GRID = N_("网格“%(grid)s”不存在。")
 _TWICE = N_("证件号码与第%(other)d行重复。")
 
-_WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
-
 
 @dataclass(frozen=True, slots=True)
 class RollLine:
@@ -69,6 +68,8 @@ class RollLine:
     """The household as written in the file, if a building or grid was prefixed to it."""
     bare: bool = False
     """Whether the household is only a door number, which may recur in other grids."""
+    same_as: str = ""
+    """Which namesake staff said this is (see `namesake_rules.py`), if they were asked."""
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
@@ -90,7 +91,7 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
 def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
     """Parse one roll row and return the line and its faults."""
     cells = row.cells
-    number = cells["national_id"]
+    number = cells.get("national_id", "")
     household = cells["household"]
     grid = cells.get("grid", "")
     row_faults = (
@@ -157,8 +158,7 @@ def _validate_id_number(number: str, today: date) -> list[str]:
     """Return the errors of an 18-digit national ID number (GB 11643): a wrong check digit or birth date, or under
     18.
     """
-    total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
-    if "10X98765432"[total % 11] != number[17]:
+    if compute_check_character(number) != number[17]:
         return [_CHECK]
     age = _compute_age(number, today)
     if age is None:
