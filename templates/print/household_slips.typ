@@ -10,7 +10,7 @@
 )
 #set page(paper: "a4", margin: 4mm)
 #set text(font: sans, lang: "zh", region: "cn", size: 9pt, fill: ink, number-width: "tabular")
-#set par(leading: 0.5em, spacing: 0.6em)
+#set par(leading: 0.5em, spacing: 1em)
 
 #let person(one) = {
   heavy(weight: 0.2pt, text(size: 11pt, words(one.name)))

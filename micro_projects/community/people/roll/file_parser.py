@@ -29,6 +29,7 @@ SAMPLE = ROLL.sample
 SAME_AS = "same_as"
 """The key in `Choices.meanings` of staff's answers about namesakes, by row number."""
 _LIST_NUMBER = re.compile(r"^[^\S\n]*(?:[0-9]{1,4}[.．、)）](?![0-9])[^\S\n]*)?", re.MULTILINE)  # zh only
+_GAP_IN_FLAT = re.compile(r"([0-9A-Z](?:号楼|[栋幢座]|单元))[^\S\n]+(?=[0-9]{1,4}(?![0-9]))")  # zh only
 BESIDE = N_(
     "以下各列仅用于区分住户，不单独保存：%(heading)s。系统将在“房号”“门牌号”前加上小区、楼栋和单元，作为户号。"
 )
@@ -98,7 +99,8 @@ def _split_typed_list(data: bytes) -> bytes:
         return data
     if any(mark in text for mark in MARKS + "<\0"):
         return data
-    return "\n".join("\t".join(row.split()) for row in _LIST_NUMBER.sub("", text).splitlines()).encode()
+    rows = _GAP_IN_FLAT.sub(r"\1", _LIST_NUMBER.sub("", text)).splitlines()
+    return "\n".join("\t".join(row.split()) for row in rows).encode()
 
 
 def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:

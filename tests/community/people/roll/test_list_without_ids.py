@@ -75,7 +75,7 @@ def test_300_households_are_listed_once_and_get_a_slip_each(app, worker):
 
 
 def test_list_typed_as_in_a_chat_needs_no_headings(app, worker):
-    import_list(worker, "1. 刘芳 6栋302 13800000011\n2. 张明　五栋101\n3. 张明 5号楼101室\n4. 郑兰 8-101")
+    import_list(worker, "1. 刘芳 6栋 302 13800000011\n2. 张明　五栋101\n3. 张明 5号楼101室\n4. 郑兰 8-101")
     assert list_roll(app) == ["刘芳 6栋302", "张明 五栋101", "郑兰 8-101"]
 
 
