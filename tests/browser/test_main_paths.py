@@ -78,9 +78,8 @@ def test_a_resident_drafts_submits_and_gets_a_receipt_and_a_neighbour_seconds(
     neighbour = person("proposing", "resident52", script=script).new_page()
     neighbour.goto(f"/proposals/{code[0]}")
     neighbour.get_by_role("button", name="附议", exact=True).click()
-    neighbour.wait_for_load_state()
+    neighbour.get_by_text("您已经附议过这件提案").wait_for()
     assert "已有1人" in neighbour.inner_text("main").replace(" ", "")
-    assert "您已经附议过这件提案" in neighbour.inner_text("main")
 
 
 def test_incomplete_form_keeps_input(person: Person) -> None:
