@@ -44,7 +44,7 @@ def test_menu_uses_last_visited_community_for_visitors_and_own_for_residents(cli
     assert read_menu(client, path="/c/FT-XM")["公示"] == "/c/FT-XM/notices"
     assert read_menu(client)["公示"] == "/c/FT-LH/notices"
     assert "工作台" not in client.get("/").text
-    assert "公示" in read_menu(client, "tab-bar")
+    assert list(read_menu(client, "tab-bar")) == ["首页", "提案", "投票", "项目", "我的"]
 
 
 def test_disabled_features_are_hidden_from_menu(app, client):

@@ -1,0 +1,69 @@
+"""On a phone, lists and the home page start with their content, and seconding does not reload the page."""
+
+import pytest
+from playwright.sync_api import expect
+
+from builders.proposals import Story
+from micro_projects.extensions import db
+from support import axe
+from support.founded import PASSWORD
+
+pytestmark = [pytest.mark.browser, pytest.mark.founded]
+
+
+@pytest.fixture
+def phone(page):
+    page.set_viewport_size({"width": 390, "height": 760})
+    return page
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    return Story(inside, clock, founded).begin()
+
+
+def open_as_resident(page, url):
+    db.session.rollback()
+    page.goto(f"/sign-in?next={url}")
+    page.fill("[name=login]", "resident45")
+    page.fill("[name=password]", PASSWORD)
+    page.click("main button[type=submit]")
+    page.wait_for_url(f"**{url}")
+
+
+def test_first_proposal_and_running_notices_need_no_scrolling_or_unfolding(phone, story):
+    story.advanced()
+    db.session.rollback()
+    for url in ("/c/FT-LH/2026/proposals", "/"):
+        phone.goto(url)
+        title = phone.locator(".card h3").first.bounding_box()
+        assert title["y"] + title["height"] < phone.locator(".tab-bar").bounding_box()["y"]
+    expect(phone.locator("main a[href^='/notices/']").last).to_be_visible()
+
+    phone.goto("/c/FT-LH/2026/proposals")
+    phone.locator(".list-filters > summary").click()
+    assert axe.find_problems(phone) == []
+    phone.get_by_label("按类别筛选").select_option("goods")
+    phone.get_by_role("button", name="筛选").click()
+    expect(phone.locator(".list-filters > summary strong")).to_have_count(1)
+
+
+def test_seconding_updates_the_page_in_place(phone, story):
+    url = f"/proposals/{story.submitted().code}"
+    open_as_resident(phone, url)
+    phone.evaluate("window.isSamePage = true")
+    with phone.expect_response(f"**{url}") as answer:
+        phone.get_by_role("button", name="附议", exact=True).click()
+    expect(phone.get_by_text("您已经附议过这件提案")).to_be_focused()
+    assert phone.evaluate("window.isSamePage")
+    assert int(answer.value.headers["content-length"]) < 4000
+
+
+def test_seconding_after_the_sign_in_ended_shows_the_ordinary_answer(phone, story):
+    proposal = story.submitted()
+    open_as_resident(phone, f"/proposals/{proposal.code}")
+    phone.context.clear_cookies()
+    with phone.expect_navigation():
+        phone.get_by_role("button", name="附议", exact=True).click()
+    db.session.rollback()
+    assert proposal.seconds == 0
