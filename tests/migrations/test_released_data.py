@@ -1,7 +1,8 @@
-"""Data folders made by earlier releases (the `*_release.py` scripts) are migrated without loss."""
+"""Data folders made by earlier releases (the scripts in `data/`) are migrated and restored without loss."""
 
 from __future__ import annotations
 
+import shutil
 import sqlite3
 from collections import Counter
 from collections.abc import Iterator
@@ -32,7 +33,8 @@ from micro_projects.verification.evidence import bundle
 from support.client import Client
 from support.founded import PASSWORD
 
-OPENED = Path(__file__).with_name("first_release_opened.txt")
+DATA = Path(__file__).with_name("data")
+OPENED = DATA / "0.1.0-opened.txt"
 """What that release itself opened of it: for whom (``-``: anybody), the address, its type, and the keys of JSON."""
 HERE = "http://127.0.0.1"
 PAGES_PER_ENDPOINT = 1
@@ -42,7 +44,7 @@ PAGES_PER_ENDPOINT = 1
 @pytest.fixture
 def left(home: Path, release: str) -> datetime:
     """Unpack the release's data folder and return the time at which it was left."""
-    return snapshot.unpack(home, file=Path(__file__).with_name(f"{release}.tar.xz"))
+    return snapshot.unpack(home, file=DATA / f"{release}.tar.xz")
 
 
 @pytest.fixture
@@ -84,12 +86,12 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 @pytest.mark.parametrize(
     ("release", "gated"),
     [
-        pytest.param("first_release", {True, False}, marks=pytest.mark.repetition),
-        pytest.param("second_release", {True}, marks=pytest.mark.repetition),
-        pytest.param("third_release", {True}, marks=pytest.mark.repetition),
-        pytest.param("fourth_release", {True, False}, marks=pytest.mark.repetition),
-        pytest.param("fifth_release", {True, False}, marks=pytest.mark.repetition),
-        ("sixth_release", {True, False}),
+        pytest.param("0.1.0", {True, False}, marks=pytest.mark.repetition),
+        pytest.param("0.2.0", {True}, marks=pytest.mark.repetition),
+        pytest.param("1.0.0", {True}, marks=pytest.mark.repetition),
+        pytest.param("1.1.0", {True, False}, marks=pytest.mark.repetition),
+        pytest.param("1.2.0", {True, False}, marks=pytest.mark.repetition),
+        ("1.3.0", {True, False}),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
@@ -108,7 +110,26 @@ def test_released_data_survives_upgrade_and_pages_open(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", ["first_release"])
+@pytest.mark.repetition
+@pytest.mark.parametrize("release", sorted(path.name.removesuffix(".tar.xz") for path in DATA.glob("*.xz")))
+def test_released_data_is_backed_up_and_restored_without_upgrading_first(
+    before: dict[str, Counter[Any]], environment: dict[str, str], home: Path, left: datetime, tmp_path: Path
+) -> None:
+    environment = environment | {"MICRO_PROJECTS_CLOCK": left.isoformat()}
+    backed_up = CliRunner().invoke(register_commands(), ["backup", str(tmp_path)], env=environment)
+    assert backed_up.exit_code == 0, backed_up.output
+    for path in home.glob(f"{snapshot.DATABASE}*"):
+        path.unlink()
+    shutil.rmtree(home / snapshot.FILES)
+
+    restored = CliRunner().invoke(register_commands(), ["restore", str(tmp_path)], env=environment)
+    assert (restored.exit_code, restored.output) == (0, "restored\n")
+    with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
+        assert [query for query, rows in before.items() if rows - Counter(new.execute(query))] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["0.1.0"])
 def test_first_release_urls_still_open_with_all_json_keys(migrated: None, app: Flask) -> None:
     clients = {"-": app.test_client()}
     for who, path, kind, *old_keys in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):
@@ -121,7 +142,7 @@ def test_first_release_urls_still_open_with_all_json_keys(migrated: None, app: F
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", ["fourth_release"])
+@pytest.mark.parametrize("release", ["1.1.0"])
 def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
     migrated: None, app: Flask, client: Client, tmp_path: Path
 ) -> None:
@@ -140,7 +161,7 @@ def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
 
 
 def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
-    path = Path(__file__).with_name("fourth_release_bundle.zip")
+    path = DATA / "1.1.0-bundle.zip"
     with ZipFile(path) as archive:
         assert "<td>101500</td>" in archive.read("index.html").decode()
     status, report = run_verifier(path)
@@ -149,9 +170,9 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     assert report["checked"]["council"] > 0
 
 
-@pytest.mark.parametrize("release", ["fifth_release", "sixth_release"])
+@pytest.mark.parametrize("release", ["1.2.0", "1.3.0"])
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
-    status, report = run_verifier(Path(__file__).with_name(f"{release}_bundle.zip"))
+    status, report = run_verifier(DATA / f"{release}-bundle.zip")
     assert (status, report["findings"]) == (0, [])
 
 

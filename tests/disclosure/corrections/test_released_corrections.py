@@ -14,7 +14,7 @@ from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
-RELEASED = Path(__file__).parents[2] / "migrations" / "fifth_release.tar.xz"
+RELEASED = Path(__file__).parents[2] / "migrations" / "data" / "1.2.0.tar.xz"
 
 
 @pytest.fixture

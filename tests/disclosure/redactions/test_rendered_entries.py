@@ -32,7 +32,7 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
-RELEASED = Path(__file__).parents[2] / "migrations" / "fifth_release.tar.xz"
+RELEASED = Path(__file__).parents[2] / "migrations" / "data" / "1.2.0.tar.xz"
 RAMP, OTHER, ALARM = 5, 6, 7
 """Proposals of 2025. The ramp and the alarm became projects."""
 HIDDEN_BEFORE = 70

@@ -1,10 +1,10 @@
-"""How `second_release.tar.xz` was made: part of a year, played by the code of release 0.2.0 itself.
+"""How `0.2.0.tar.xz` was made: part of a year, played by the code of release 0.2.0 itself.
 
     git archive 1d5b4ee | tar -x -C OLD              its packages: OLD/requirements/run.txt
-    cd OLD && PYTHONPATH=. python …/tests/migrations/second_release.py HOME …/tests/migrations/second_release.tar.xz
+    cd OLD && PYTHONPATH=. python …/tests/migrations/data/make_0_2_0.py HOME …/tests/migrations/data/0.2.0.tar.xz
 
 Two proposals go through deliberation and the residents' vote. One project is then left under way, with a contract
-and its first milestone paid. `third_release.tar.xz` was made in the same way by release 1.0.0 (630237d).
+and its first milestone paid. `1.0.0.tar.xz` was made in the same way by release 1.0.0 (630237d).
 """
 
 from __future__ import annotations

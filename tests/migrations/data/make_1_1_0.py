@@ -1,7 +1,7 @@
-"""How `fourth_release.tar.xz` and `fourth_release_bundle.zip` were made, by the code of release 1.1.0 itself.
+"""How `1.1.0.tar.xz` and `1.1.0-bundle.zip` were made, by the code of release 1.1.0 itself.
 
     git archive c7f2304 | tar -x -C OLD              its packages: OLD/requirements/run.txt
-    cd OLD && PYTHONPATH=. python …/tests/migrations/fourth_release.py HOME
+    cd OLD && PYTHONPATH=. python …/tests/migrations/data/make_1_1_0.py HOME
 
 The release opens its demo, takes and screens one more proposal, and exports the evidence of a finished project. The
 bundle's page shows unit prices in fen, as that release did.
@@ -36,8 +36,8 @@ def main(home: Path) -> None:
     stage.go(stage.clock.at + timedelta(minutes=5))
     stage.close()
     with app.app_context():
-        (HERE / "fourth_release_bundle.zip").write_bytes(b"".join(bundle.make("FT-LH-2025-002")))
-    snapshot.pack(home, home / snapshot.DATABASE, stage.clock.at, HERE / "fourth_release.tar.xz")
+        (HERE / "1.1.0-bundle.zip").write_bytes(b"".join(bundle.make("FT-LH-2025-002")))
+    snapshot.pack(home, home / snapshot.DATABASE, stage.clock.at, HERE / "1.1.0.tar.xz")
 
 
 if __name__ == "__main__":

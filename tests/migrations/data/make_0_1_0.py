@@ -1,11 +1,11 @@
-"""How `first_release.tar.xz` was made: a small year, played by the first release's own code and script.
+"""How `0.1.0.tar.xz` was made: a small year, played by the first release's own code and script.
 
     git archive 3c01de6 | tar -x -C OLD              its packages: OLD/requirements/run.txt
-    cd OLD && PYTHONPATH=. python …/tests/migrations/first_release.py HOME
+    cd OLD && PYTHONPATH=. python …/tests/migrations/data/make_0_1_0.py HOME
 
 and then here, which only packs what lies in HOME:
 
-    .venv/bin/python scripts/snapshot.py pack HOME tests/migrations/first_release.tar.xz
+    .venv/bin/python scripts/snapshot.py pack HOME tests/migrations/data/0.1.0.tar.xz
 
 Two proposals go the whole way, from the council's motion to the remainder that is returned.
 """
