@@ -424,11 +424,11 @@ def tour(
 def backup(path: Path) -> None:
     """Back up the database and stored files to the directory PATH.
 
-    The server can stay running. Keys are not included.
+    The server can stay running. Keys are not included. Exits 1, keeping the copy, if restore would refuse it.
     """
     from micro_projects.community.files.storage_backends import Folder
     from micro_projects.monitoring.gauges import BACKUP_MARK
-    from micro_projects.ops.backup import back_up, say_damaged, say_lost
+    from micro_projects.ops.backup import back_up, find_restore_fault, say_damaged, say_lost
 
     with application() as app:
         back_up(app, path)
@@ -436,6 +436,11 @@ def backup(path: Path) -> None:
         if say_lost():
             raise CommandRefused(
                 f"{path} contains the database but no uploaded files; check MICRO_PROJECTS_STORAGE_URL"
+            )
+        if fault := find_restore_fault(path):
+            raise CommandRefused(
+                f"{path} was written and is kept, but restore would refuse it: {fault}. "
+                "Keep your older backups, and run micro-projects doctor"
             )
         with suppress(OSError):  # a backup of a read-only disk still counts as made
             (app.extensions["settings"].home / BACKUP_MARK).touch()
@@ -560,6 +565,7 @@ def with_app_context(command: Callable[..., Any], *, signs: bool = True) -> Call
         from micro_projects.web.errors import format_refusal
 
         with application() as app, app.test_request_context():
+            _load_wording()
             try:
                 result = command(*args, **kwargs)
                 if signs:
@@ -570,6 +576,18 @@ def with_app_context(command: Callable[..., Any], *, signs: bool = True) -> Call
                 sys.exit(2 if refused.refusal.status == 422 else 1)
 
     return run_in_context
+
+
+def _load_wording() -> None:
+    """Let a command that only reads use a standalone council's words, as its pages do."""
+    from sqlalchemy.exc import SQLAlchemyError
+
+    from micro_projects.extensions import db
+    from micro_projects.web import sole_community
+
+    with suppress(SQLAlchemyError):  # a command that needs the database reports this itself
+        sole_community.load()
+    db.session.rollback()
 
 
 # Standalone commands parse their own arguments and are imported lazily, to keep startup fast.

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session, defer
 
 from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.places.queries import find_sole_community
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.corrections.integrity import check_corrections
 from micro_projects.disclosure.extensions.models import NoticeExtension
@@ -38,6 +39,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical, random_draw
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import merkle
+from micro_projects.web import sole_community
 from micro_projects.web.i18n.messages import format_message
 
 GATES = "2 gates"
@@ -157,9 +159,11 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
     """Yield a finding for each inconsistency between a log's entries, Merkle tree and content.
 
     Entries are read in batches, because a district's log can hold a million. Masked copies are not read:
-    a backup is checked before it is migrated, and may lack their table.
+    a backup is checked before it is migrated, and may lack their table. Texts are rebuilt in the wording of the
+    database that is checked, which need not be this process's own.
     """
     session = session or db.session()
+    community = find_sole_community(session) or sole_community.IN_DISTRICT
     for log in session.scalars(select(Log).order_by(Log.id)).all():
         leaves: list[bytes] = []
         gap = False
@@ -171,7 +175,7 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
             for entry in entries:
                 if merkle.leaf_hash(entry.entry) != entry.leaf:
                     yield Finding(LOG, f"log {log.code}: entry {entry.index} does not match its leaf hash")
-                yield from _check_entry_content(log, entry, parts[entry.index])
+                yield from _check_entry_content(log, entry, parts[entry.index], community)
             leaves += [entry.leaf for entry in entries]
         if gap or len(leaves) != log.size:
             yield Finding(
@@ -224,7 +228,9 @@ def _load_content_parts(session: Session, log: Log, first: int, last: int) -> Pa
     return parts
 
 
-def _check_entry_content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Iterator[Finding]:
+def _check_entry_content(
+    log: Log, entry: LogEntry, parts: Mapping[str, ContentPart], community: sole_community.SoleCommunity
+) -> Iterator[Finding]:
     """Yield a finding for each mismatch between an entry's hashed JSON and its manifest, columns and parts."""
     where = f"log {log.code}: entry {entry.index}"
     fields: Any = canonical.load(entry.entry)
@@ -255,17 +261,22 @@ def _check_entry_content(log: Log, entry: LogEntry, parts: Mapping[str, ContentP
         ):
             yield Finding(DISCLOSED, f"{where}: part {name} was changed after publication")
     text = parts.get("text")
-    if text is not None and text.body is not None and text.body.decode() != _rebuild_entry_message(entry):
+    if (
+        text is not None
+        and text.body is not None
+        and text.body.decode() != _rebuild_entry_message(entry, community)
+    ):
         yield Finding(DISCLOSED, f"{where}: its displayed text differs from the published text")
 
 
-def _rebuild_entry_message(entry: LogEntry) -> str | None:
+def _rebuild_entry_message(entry: LogEntry, community: sole_community.SoleCommunity) -> str | None:
     """Rebuild an entry's Chinese message from its stored arguments; return None if they are missing or invalid."""
     try:
         facts: Any = canonical.load(entry.sentence_facts.encode())
-    except ValueError:
+        with sole_community.assume(community):
+            return format_message(entry.sentence, facts, "zh")
+    except (KeyError, TypeError, ValueError):
         return None
-    return format_message(entry.sentence, facts, "zh")
 
 
 def canonical_parts(entry: LogEntry) -> Any:

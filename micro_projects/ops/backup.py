@@ -9,7 +9,8 @@ from __future__ import annotations
 import filecmp
 import shutil
 import sqlite3
-from contextlib import closing, suppress
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
 from datetime import datetime
 from functools import partial
 from hashlib import sha256
@@ -95,6 +96,22 @@ def back_up(app: Flask, folder: Path) -> None:
             shutil.rmtree(folder, ignore_errors=True)
         raise
     unfinished.replace(backup_file)
+
+
+def find_restore_fault(folder: Path) -> str:
+    """Return why `restore` would refuse the backup just made in `folder`, or "".
+
+    A PostgreSQL dump cannot be read without loading it, so the live database is checked in its place.
+    """
+    try:
+        if db.engine.dialect.name == "sqlite":
+            with _open_copy(folder / SQLITE) as copy:
+                _check_log(copy)
+        else:
+            _check_log(db.engine.execution_options(one_moment=True))
+    except Refused as refused:
+        return str(refused.facts["what"])
+    return ""
 
 
 def restore(app: Flask, folder: Path) -> Log | None:
@@ -251,23 +268,34 @@ def _open_sqlite(engine: Engine) -> sqlite3.Connection:
     return sqlite3.connect(str(engine.url.database))
 
 
-def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
-    """Verify a SQLite backup in place, read-only, then copy its files and database."""
-    wal_file = Path(
-        f"{backup_file}-wal"
-    )  # present if the database was copied by hand; SQLite then needs to write beside it
+def _connect_read_only(backup_file: Path) -> sqlite3.Connection:
+    """Open a SQLite backup without writing to it."""
+    # A database that was copied by hand has this file, and SQLite then needs to write beside it.
+    wal_file = Path(f"{backup_file}-wal")
     has_no_wal = not wal_file.exists() or not wal_file.stat().st_size
     uri = f"file:{quote(str(backup_file.resolve()))}?mode=ro{'&immutable=1' if has_no_wal else ''}"
-    copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
+    return sqlite3.connect(uri, uri=True)
+
+
+@contextmanager
+def _open_copy(backup_file: Path) -> Iterator[Engine]:
+    """Yield a read-only engine for a SQLite backup. Raises `Refused` if the block cannot read it."""
+    copy = create_engine("sqlite://", creator=partial(_connect_read_only, backup_file))
     try:
-        _check_log(copy)
-        rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
-        _restore_files(backup_file, copy)
+        yield copy
     except DatabaseError as error:
         raise Refused(UNREADABLE, what=str(error.orig)) from error
     finally:
         copy.dispose()
-    with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open_sqlite(engine)) as target:
+
+
+def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
+    """Verify a SQLite backup in place, read-only, then copy its files and database."""
+    with _open_copy(backup_file) as copy:
+        _check_log(copy)
+        rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
+        _restore_files(backup_file, copy)
+    with closing(_connect_read_only(backup_file)) as source, closing(_open_sqlite(engine)) as target:
         source.backup(target)
 
 

@@ -34,6 +34,7 @@ from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.kernel.jobs import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.web import sole_community
 from micro_projects.web.context import now
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
@@ -220,6 +221,7 @@ def _run_due_items(tick_state: _TickState) -> int:
         _set_context_var(_current_tick, tick_state),
         _set_context_var(meanwhile, None),
     ):
+        sole_community.load()  # jobs prepare their work before the write transaction would load it
         for _ in range(MOST_ROUNDS):
             at = now()
             heartbeat = tick_state.seen

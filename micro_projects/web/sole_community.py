@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import NamedTuple
 
 from flask import current_app, has_app_context
@@ -22,6 +25,7 @@ class SoleCommunity(NamedTuple):
 IN_DISTRICT = SoleCommunity()
 _loaded_communities: set[SoleCommunity] = set()
 """Stays empty in a district, which spares `get` the context lookup: it runs for every translated message."""
+_assumed_community: ContextVar[SoleCommunity | None] = ContextVar("assumed_community", default=None)
 
 
 @Hook
@@ -30,7 +34,7 @@ def find_sole_community() -> SoleCommunity | None:
 
 
 def load() -> None:
-    """Fill the cache if setup is done. Runs before requests, write transactions and `doctor`."""
+    """Fill the cache if setup is done. Runs before requests, write transactions, scheduler passes and commands."""
     if KEY not in current_app.extensions and (community := find_sole_community()) is not None:
         current_app.extensions[KEY] = community
         if community.code:
@@ -42,9 +46,19 @@ def forget() -> None:
     current_app.extensions.pop(KEY, None)
 
 
+@contextmanager
+def assume(community: SoleCommunity) -> Iterator[None]:
+    """Use another database's wording inside the block, whatever this process has cached."""
+    token = _assumed_community.set(community)
+    try:
+        yield
+    finally:
+        _assumed_community.reset(token)
+
+
 def get() -> SoleCommunity:
     """Return the cached value, without a query."""
-    return (
+    return _assumed_community.get() or (
         current_app.extensions.get(KEY, IN_DISTRICT)
         if _loaded_communities and has_app_context()
         else IN_DISTRICT

@@ -10,6 +10,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from sqlalchemy import Executable, Select, func, select
+from sqlalchemy.orm import Session
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places import calendar_rules, name_matching
@@ -99,14 +100,19 @@ def district() -> Place | None:
     return db.session.scalars(select(Place).where(Place.parent_id.is_(None)).limit(1)).first()
 
 
-def find_sole_community() -> sole_community.SoleCommunity | None:
-    """Return whether the root area is a community; None before setup."""
-    root = db.session.execute(select(Place.level, Place.code).where(Place.parent_id.is_(None))).first()
+def find_sole_community(session: Session | None = None) -> sole_community.SoleCommunity | None:
+    """Return whether the root area is a community; None before setup.
+
+    It reads only columns that every such database has, since `session` may hold a backup of an earlier release.
+    """
+    session = session or db.session()
+    root = session.execute(select(Place.level, Place.code).where(Place.parent_id.is_(None))).first()
     if root is None:
         return None
     if root.level != "community":
         return sole_community.IN_DISTRICT
-    return sole_community.SoleCommunity(root.code, place(root.code).preset == "standalone")
+    preset = session.scalar(select(Place.preset).where(Place.code == root.code))
+    return sole_community.SoleCommunity(root.code, preset == "standalone")
 
 
 def get_sole_community_code() -> str:
