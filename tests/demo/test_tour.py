@@ -69,3 +69,4 @@ def test_a_year_with_mishaps_ends_with_nothing_open_stuck_or_refused():
     played = {mishap.partition(":")[0] for mishap in result["mishaps"]}
     assert played >= {"hidden_post", "restored_post", "redacted_post", "wrong_photo"}
     assert result["page_findings"] == []
+    assert result["restore_findings"] == []

@@ -13,7 +13,7 @@ from random import Random
 from flask import Flask
 
 from micro_projects.community.people.actions import hash_password
-from micro_projects.demo.simulation import checks, post_mishaps, sweep
+from micro_projects.demo.simulation import checks, post_mishaps, restoring, sweep
 from micro_projects.demo.simulation.catalogue import EVERY_YEAR, choose_mishaps, choose_occasions
 from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import set_up
@@ -57,11 +57,19 @@ class YearResult:
     verify_findings: list[str]
     page_findings: list[str] = field(default_factory=list)
     """Server errors, hidden text that is still shown, and other text that went missing."""
+    restore_findings: list[str] = field(default_factory=list)
+    """Why the year's backup was refused, or how the restored installation differs."""
 
     @property
     def ok(self) -> bool:
         """Whether both batches were played to the end and every check is clean."""
-        findings = self.money_findings or self.doctor_findings or self.verify_findings or self.page_findings
+        findings = [
+            *self.money_findings,
+            *self.doctor_findings,
+            *self.verify_findings,
+            *self.page_findings,
+            *self.restore_findings,
+        ]
         return self.batches >= 2 and not (self.open_records or self.stuck or self.refused_tasks or findings)
 
 
@@ -117,7 +125,7 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
 
 
 def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading | None = None) -> YearResult:
-    """Count what is unfinished, open the pages, and run `doctor` and `verify`. Bundles are kept in `folder`."""
+    """Count what is unfinished, open the pages, and run `doctor`, `verify` and `restore`, which use `folder`."""
     world = engine.world
     _sign_and_print(world)
     money_findings = [*world.money_findings, *checks.compare_money(world)]
@@ -148,6 +156,7 @@ def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading 
             doctor_findings=[f"{finding.check}: {finding.what}" for finding in examine(world.app)],
             verify_findings=[fault for path in batch_paths for fault in _verify_batch(path, folder)],
             page_findings=page_findings,
+            restore_findings=restoring.check_restore(world.app, folder),
         )
 
 
