@@ -135,7 +135,8 @@ class Engine:
                 continue
             if task.step in ("notice.post", "notice.replace"):  # a server prints the sheets within seconds
                 sign_due(self.world.app)
-                make_due(self.world.app)
+                while make_due(self.world.app):
+                    pass
             if self._play_mishap(player, task):
                 return True
             if task.stuck or task.step not in _OFFLINE:

@@ -36,10 +36,12 @@ def plan_late_hiding(world: World) -> list[MarkedPost]:
 
 def hide_post(post: MarkedPost, world: World) -> None:
     """Have an office holder hide a post. The review and any redaction come up as tasks."""
+    # A proposal is listed alone and by its title, which loses the mark when it is corrected.
+    mark = "" if post.kind == "proposal" else post.mark
     for player in map(world.get_player, _HIDERS):
         listing = player.follow(player.open(post.path), "/words/on/.*")
         links = "//article[contains(., $mark)]//a[contains(@href, $kind)][contains(@href, '/hide')]/@href"
-        for url in listing.root.xpath(links, mark=post.mark, kind=f"/{post.kind}.")[-1:]:
+        for url in listing.root.xpath(links, mark=mark, kind=f"/{post.kind}.")[-1:]:
             if (page := player.open(url)).find_form():
                 result = player.submit(page, answers={"ground": "advertising", "reason": "与社区事务无关。"})
                 post.review = player.open_result(result).path.rpartition("/")[2]

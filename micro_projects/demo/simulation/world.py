@@ -80,7 +80,9 @@ class World:
         """Return a person, who signs in on their first visit."""
         if login not in self.players:
             player = self.players[login] = Player(login, browser(self.app), self.clock)
-            player.submit(player.open("/sign-in"), "/sign-in", {"login": login, "password": PASSWORD})
+            # A remembered resident would be signed out on becoming a supervisor.
+            answers: Answers = {"login": login, "password": PASSWORD, "remember": []}
+            player.submit(player.open("/sign-in"), "/sign-in", answers)
         return self.players[login]
 
     def open_home(self, player: Player) -> Page:
