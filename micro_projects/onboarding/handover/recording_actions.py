@@ -17,6 +17,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import Newcomer, person_for
 from micro_projects.community.people.matching import bare
+from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.refusals import WRONG_CHOICE
 from micro_projects.deliberation.council.seats import queries as seat_queries
@@ -127,7 +128,7 @@ def _find_or_add_person(by: Actor, place: Place, member: Member, now: datetime) 
 
 def _needs_slip(person_id: int, *, in_office: bool) -> bool:
     """Return whether a person has no password, or one that staff typed, which lapses with their first office."""
-    if activation_queries.without_password([person_id]):
+    if activation_queries.without_password([person_id]) or rests_on_phone(person_id):
         return True
     return not in_office and office_queries.password_typed_by_other(person_id) is not None
 
