@@ -106,7 +106,11 @@ _BY_STATUS = {404: NOT_FOUND, 413: TOO_LARGE}
 
 
 def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
-    """Return a refusal's reason and next step in the request's language, with `facts` filled in."""
+    """Return a refusal's reason and next step in the request's language, with `facts` filled in.
+
+    The page carries the code of the request's first refusal as ``data-refusal``, for scripts and tests.
+    """
+    g.setdefault("refusal_code", refusal.code)
     formatted = {name: _format_fact(name, value) for name, value in facts.items()}
     return _fill_placeholders(_(refusal.why), formatted), _fill_placeholders(_(refusal.next), formatted)
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from contextvars import Context
 from typing import Any
 
-from flask import has_app_context, request_finished
+from flask import Response, has_app_context, request_finished
 from flask.testing import FlaskClient
 from itsdangerous import URLSafeTimedSerializer
+from werkzeug.test import TestResponse
 
 from micro_projects.demo.visitor import Page
 from micro_projects.web.preview import SEEN
@@ -17,6 +19,16 @@ _CSRF = "0123456789abcdef0123456789abcdef01234567"
 
 # A signal, so that the in-process httpx clients read the same pages as this client.
 request_finished.connect(html_layout.compact_response)
+
+
+def read_refusal(response: Any) -> str | None:
+    """Return the code of the refusal that a page or problem document explains, from any of the test clients."""
+    found = re.search(r'(?:<main [^>]*data-refusal="|"urn:micro-projects:refusal:)([^"]+)"', response.text)
+    return found[1] if found else None
+
+
+class _Response(TestResponse, Response):
+    refusal = property(read_refusal)
 
 
 class Client(FlaskClient):
@@ -29,6 +41,9 @@ class Client(FlaskClient):
     inspect = True
     confirms = True
     browser = True
+
+    def __init__(self, application: Any, _response_wrapper: Any = None, **options: Any) -> None:
+        super().__init__(application, _Response, **options)
 
     def open(self, *args: Any, **kwargs: Any) -> Any:
         """Send a request in its own context and check the response.
