@@ -10,6 +10,7 @@ from flask import Flask
 from sqlalchemy import select
 
 from micro_projects.community.files.integrity import check_file_hashes, check_files_exist
+from micro_projects.community.inbox.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup
@@ -53,5 +54,6 @@ def _compare_tables(
     return [
         f"{name}: {(rows - after[name]).total()} rows lost, {(after[name] - rows).total()} added"
         for name, rows in before.items()
-        if rows != after[name]
+        # A restore warns those who might repeat an action.
+        if (rows - after[name] if name == Notification.__tablename__ else rows != after[name])
     ]
