@@ -21,7 +21,14 @@ from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.pool.display import describe_next_batch
 from micro_projects.proposals.prior_review import queries as prior_review_queries
 from micro_projects.proposals.proposal import actions, authorship, display, page_queries, queries, rules
-from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
+from micro_projects.proposals.proposal.forms import (
+    AppealForm,
+    DraftForm,
+    PlainForm,
+    SecondForm,
+    fill_from,
+    read_text_values,
+)
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.submission_form import ProposalForm, finish_draft
 from micro_projects.proposals.proposal.transitions import is_worker, require_author
@@ -34,7 +41,14 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import forget_submissions
-from micro_projects.web.optimistic_lock import hash_version, record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    hash_version,
+    record_values,
+    record_version,
+    require_unchanged,
+)
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create, begin_write
 
@@ -156,11 +170,13 @@ def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price
 def edit(code: str) -> ResponseReturnValue:
     """Show the edit form for the user's draft."""
     proposal = _require_own_draft(code)
-    form = ProposalForm(
-        proposal.place_id, organisation=proposal.organisation, survey_answers=proposal.survey_answers
-    )
-    fill_from(form, queries.text_of(queries.draft(proposal.id)))
-    return _render_edit_page(form, proposal)
+    return _render_edit_page(None, proposal)
+
+
+def _read_draft(proposal: Proposal) -> Values:
+    """Return what the edit form replaces."""
+    values = read_text_values(queries.text_of(queries.draft(proposal.id)))
+    return {**values, "organisation": proposal.organisation, "survey_answers": proposal.survey_answers}
 
 
 @bp.post("/proposals/<code>/edit")
@@ -183,9 +199,10 @@ def edit_post(code: str) -> ResponseReturnValue:
         """Save the draft and return the next URL."""
         organisation = form.organisation.data or ""
         answers = form.survey_answers.data
-        actions.edit(
-            get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
-        )
+        with guard_edit(form, lambda: _read_draft(proposal)):
+            actions.edit(
+                get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
+            )
         return finish_draft(get_actor(), proposal, form, at)
 
     return handle_form(
@@ -196,12 +213,15 @@ def edit_post(code: str) -> ResponseReturnValue:
     )
 
 
-def _render_edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), price_guidance: Any = "") -> str:
+def _render_edit_page(
+    form: DraftForm | None, proposal: Proposal, extra: Any = (), price_guidance: Any = ""
+) -> str:
     """Render the draft edit form with error lines `extra` and price guidance `price_guidance`."""
     details = page_queries.load_proposal_page(proposal.code)
+    stored = record_values(_read_draft(proposal)) if proposal.state == "draft" else {}
     return render_template(
         "proposals/draft.html",
-        form=form,
+        form=form or ProposalForm(proposal.place_id, data=stored),
         place=details.place,
         cycle=details.cycle,
         next_batch=describe_next_batch(details.place.id, now()),

@@ -9,25 +9,33 @@ const key = (form) => `draft:${location.pathname}:${form.dataset.draft}`;
 const inputs = (form) => [...form.querySelectorAll(KEPT)].filter((input) => input.name && !input.matches(PERSONAL));
 const isTick = (input) => input.type === "checkbox" || input.type === "radio";
 const valueOf = (input) => (isTick(input) ? [input.value, input.checked] : input.value);
+const isChanged = (input) => {
+  if (input.options) return [...input.options].some((option) => option.defaultSelected && !option.selected);
+  return isTick(input) ? input.checked !== input.defaultChecked : input.value !== input.defaultValue;
+};
+
+// The stored values that the form replaces (web/optimistic_lock.py).
+const baseOf = (form) => form.querySelector("[name=page-shown]")?.value.split(".")[2];
 
 // The signed-in user and the resident they assist. Empty for a visitor, who may sign in and continue.
 const whose = (form) => document.body.dataset.whose + (form.querySelector("[type=hidden][name=resident]")?.value ?? "");
 
 function keep(form) {
-  const typed = inputs(form).map((input) => [input.name, valueOf(input), input.defaultValue]);
-  sessionStorage.setItem(key(form), JSON.stringify({ of: whose(form), typed }));
+  const typed = inputs(form).map((input) => [input.name, valueOf(input), input.defaultValue, isChanged(input)]);
+  sessionStorage.setItem(key(form), JSON.stringify({ of: whose(form), base: baseOf(form), typed }));
 }
 
 function bringBack(form) {
-  const { of, typed } = JSON.parse(sessionStorage.getItem(key(form)) ?? "{}");
+  const { of, base, typed } = JSON.parse(sessionStorage.getItem(key(form)) ?? "{}");
   if (of && of !== whose(form)) return;
   // A page that came back with errors already holds what was typed.
   if (!typed || form.querySelector("[aria-invalid]")) return;
   const left = inputs(form);
-  for (const [name, value, before] of typed) {
+  for (const [name, value, before, changed] of typed) {
     const at = left.findIndex((input) => input.name === name && (!isTick(input) || input.value === value[0]));
     if (at < 0) continue;
     const [input] = left.splice(at, 1);
+    if (!changed && base !== baseOf(form)) continue; // it would undo a newer save
     // Replace prefilled text only if the draft was based on it.
     if (isTick(input)) input.checked = value[1];
     else if (!input.value || input.value === before || input.tagName === "SELECT") input.value = value;

@@ -73,9 +73,19 @@ const callbacks = {
   },
 };
 
+// Unsaved text keeps the version that it was based on, so that sending it cannot silently undo a newer save.
+function keepVersions(old, fresh) {
+  for (const box of [...old.querySelectorAll("form textarea[id]")].filter(changed)) {
+    const twin = fresh.querySelector(`#${CSS.escape(box.id)}`);
+    const [before, after] = [box, twin].map((one) => one?.closest("form")?.querySelector("[name=page-shown]"));
+    if (before && after && twin.defaultValue !== box.value) after.value = before.value;
+  }
+}
+
 export function renew(old, fresh) {
   name(old);
   name(fresh);
+  keepVersions(old, fresh);
   const chosen = [...old.querySelectorAll("select")].map((list) => [list, list.value]);
   const written = [...old.querySelectorAll("textarea")].filter(changed).map((box) => [box, box.defaultValue]);
   const known = new Set([...old.querySelectorAll("form")].map((form) => form.id));

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from flask import current_app, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -30,6 +30,7 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 
 LOOK_BACK = timedelta(days=30)
 MOST = 100
@@ -39,15 +40,19 @@ MOST = 100
 @allow("delivery.choose")
 def choose() -> ResponseReturnValue:
     """Show and save the user's notification preferences."""
-    preferences = queries.choice(get_actor().id)
     phone = queries.address(get_actor().id, "sms")
     available = [channel for channel in rules.CHANNELS if channel in queries.channels()]
-    form = PreferencesForm(
-        channel=preferences.channel if preferences.channel in available else "",
-        least=preferences.least,
-        mail=queries.address(get_actor().id, "mail") if "mail" in available else "",
-        wecom=queries.address(get_actor().id, "wecom") if "wecom" in available else "",
-    )
+
+    def read_preferences() -> Values:
+        preferences = queries.choice(get_actor().id)
+        return {
+            "channel": preferences.channel if preferences.channel in available else "",
+            "least": preferences.least,
+            "mail": queries.address(get_actor().id, "mail") if "mail" in available else "",
+            "wecom": queries.address(get_actor().id, "wecom") if "wecom" in available else "",
+        }
+
+    form = PreferencesForm(data=record_values(read_preferences()))
     reachable = {"sms": phone, "wechat": "wechat" in available and queries.address(get_actor().id, "wechat")}
     form.channel.choices = [
         *(
@@ -74,12 +79,12 @@ def choose() -> ResponseReturnValue:
         for field in (form.mail, form.wecom)
         if field.name in available and field.raw_data
     }
-    return handle_form(
-        form,
-        lambda at: actions.save_preferences(get_actor(), channel, form.least.data or 0, "", at, **addresses),
-        render_page,
-        url_for("letters.inbox"),
-    )
+
+    @guard_edit(form, read_preferences)
+    def save(at: datetime) -> None:
+        actions.save_preferences(get_actor(), channel, form.least.data or 0, "", at, **addresses)
+
+    return handle_form(form, save, render_page, url_for("letters.inbox"))
 
 
 def _format_channel_label(channel: str, phone: str) -> str:

@@ -16,7 +16,11 @@ from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+)
 from micro_projects.web.site_identity import Identity
 
 
@@ -26,12 +30,11 @@ def edit_identity() -> ResponseReturnValue:
     """Show and save the programme's name, operator, contact, logo and filing numbers."""
     root = _require_root("site.edit_identity")
     identity = queries.read_identity()
-    form = IdentityForm(obj=identity)
-    record_version(_describe_details(identity))
+    form = IdentityForm(data=record_values(_read_details(identity)))
 
+    @guard_edit(form, lambda: _read_details(queries.read_identity()))
     def save(at: datetime, logo: bytes | None) -> None:
         """Save, unless another administrator has done so meanwhile."""
-        require_unchanged(_describe_details(queries.read_identity()))
         actions.edit_identity(get_actor(), root, form.read_details(), logo, at)
 
     return handle_form(
@@ -54,13 +57,11 @@ def edit_identity() -> ResponseReturnValue:
 def edit_page(name: str) -> ResponseReturnValue:
     """Show and save the operator's text for a page."""
     root = _require_root("site.edit_page")
-    texts = _read_texts(name)
-    form = PageForm(text=texts[0], text_en=texts[1])
-    record_version(repr(texts))
+    form = PageForm(data=record_values(_read_texts(name)))
 
+    @guard_edit(form, lambda: _read_texts(name))
     def save(at: datetime) -> None:
         """Save, unless another administrator has done so meanwhile."""
-        require_unchanged(repr(_read_texts(name)))
         actions.edit_page(get_actor(), root, name, form.text.data or "", form.text_en.data or "", at)
 
     is_policy = name in rules.POLICY_PAGES
@@ -87,11 +88,12 @@ def _require_root(permission: str) -> Place:
     return root
 
 
-def _describe_details(identity: Identity) -> str:
-    """Return what the identity form edits, for optimistic locking."""
-    return repr([getattr(identity, name) for name in (*rules.DETAILS, "logo_hash")])
+def _read_details(identity: Identity) -> Values:
+    """Return what the identity form replaces."""
+    return {name: getattr(identity, name) for name in (*rules.DETAILS, "logo_hash")}
 
 
-def _read_texts(name: str) -> tuple[str, str]:
+def _read_texts(name: str) -> Values:
     """Return a page's stored Chinese and English text."""
-    return queries.read_identity().pages.get(name, ("", ""))
+    chinese, english = queries.read_identity().pages.get(name, ("", ""))
+    return {"text": chinese, "text_en": english}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any, NamedTuple
 
 from flask import current_app, has_request_context, render_template, request, url_for
@@ -25,6 +26,7 @@ from micro_projects.web.access import ANYONE, GUARDED, NOT_ALLOWED, TABLE, allow
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 
 _RECORDS = {section: record for record, section in post_queries.SECTIONS.items()} | {
     "library": "project",
@@ -159,13 +161,20 @@ def edit_policy() -> ResponseReturnValue:
     )
     code = request.args.get("place", places[0].code)
     place = require_found(next((place for place in places if place.code == code), None), NOT_ALLOWED)
-    policy = holding.find_policy(place.id)
-    form = HoldPolicyForm(
-        data={"mode": policy.mode, "word_list": policy.words} if policy else {"mode": "off"}
-    )
+
+    def read_policy() -> Values:
+        policy = holding.find_policy(place.id)
+        return {"mode": policy.mode if policy else "off", "word_list": policy.words if policy else ""}
+
+    form = HoldPolicyForm(data=record_values(read_policy()))
+
+    @guard_edit(form, read_policy)
+    def save(at: datetime) -> None:
+        holding.set_policy(actor, place, form.mode.data or "", form.word_list.data or "", at)
+
     return handle_form(
         form,
-        lambda at: holding.set_policy(actor, place, form.mode.data or "", form.word_list.data or "", at),
+        save,
         lambda refused: render_template(
             "deliberation/hold_policy.html",
             form=form,

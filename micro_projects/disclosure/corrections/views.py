@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import zlib
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
@@ -29,7 +28,7 @@ from micro_projects.disclosure.corrections.records import (
     Correctable,
     Field,
 )
-from micro_projects.disclosure.corrections.values import decode_value, describe_change, encode_value
+from micro_projects.disclosure.corrections.values import decode_value, describe_change
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.notices import display as notice_display
 from micro_projects.extensions import db
@@ -44,7 +43,11 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import Sentence, translate_message
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+)
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 
@@ -86,9 +89,9 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
     is_draft = record.is_own_draft(by)
     form = build_correction_form(fields, is_draft=is_draft, allows_clerical=record.allows_clerical)
 
+    @guard_edit(form, lambda: _read_inputs(_list_inputs(queries.get_record(code, kind, number))))
     def save(at: datetime) -> str:
         current = queries.get_record(code, kind, number)  # as it is under the write lock
-        require_unchanged(_compute_version(_list_inputs(current)))
         values = {field.name: _read_value(current, field, form[PREFIX + field.name], at) for field in fields}
         reason = form.data.get("reason") or ""
         is_material = bool(form.data.get("is_material"))
@@ -105,7 +108,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
         return url_for("notices.show_corrections", code=code)
 
     def render(refused: Refused | None) -> str:
-        record_version(_compute_version(fields))
+        record_values(_read_inputs(fields))
         return render_template(
             "disclosure/corrections/form.html",
             record=record,
@@ -156,8 +159,9 @@ def _list_inputs(record: Correctable) -> list[Field]:
     return [field for field in record.list_fields() if not field.derived]
 
 
-def _compute_version(fields: Sequence[Field]) -> int:
-    return zlib.crc32(json.dumps([encode_value(field.value) for field in fields]).encode())
+def _read_inputs(fields: Sequence[Field]) -> Values:
+    """Return the stored values by input name. A file has none, as its input takes only a replacement."""
+    return {("" if field.type in ("photo", "file") else PREFIX) + field.name: field.value for field in fields}
 
 
 def _read_value(record: Correctable, field: Field, form_field: Any, at: datetime) -> Any:

@@ -30,7 +30,12 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+    record_version,
+)
 from micro_projects.web.preview import ask_first, label_preview
 from micro_projects.web.transactions import begin_write
 
@@ -68,14 +73,18 @@ def change_activity(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form that corrects, postpones or puts back an activity."""
     activity = _get_activity(code, number)
     actions.require_organiser(get_actor(), activity.project)
-    form = forms.ChangeForm(day=activity.day, **forms.build_plan_data(activity))
+
+    def read_plan() -> Values:
+        return {"day": activity.day, **forms.build_plan_data(activity)}
+
+    form = forms.ChangeForm(data=record_values(read_plan()))
     if activity.project.author_id is None:
         del form.author_hosts
     as_series = _offer_series(form, activity)
     record_version(activity.revision)
 
+    @guard_edit(form, read_plan, version=lambda: activity.revision)
     def save_change(at: datetime) -> None:
-        require_unchanged(activity.revision)
         actions.change_activity(
             get_actor(), activity, form.read_plan(), at, form.reason.data or "", as_series=as_series
         )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
@@ -19,6 +21,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 
 
 @bp.route("/contractor", methods=["GET", "POST"])
@@ -26,10 +29,20 @@ from micro_projects.web.form_handling import handle_form
 def register_contractor() -> ResponseReturnValue:
     """Show and handle the form in which a contractor registers or updates its company."""
     company = award_queries.contractor_of(get_actor().id)
-    form = RegisterContractor(data=queries.registration_data(company) if company else None)
+
+    def read_details() -> Values:
+        current = award_queries.contractor_of(get_actor().id)
+        return queries.registration_data(current) if current else {}
+
+    form = RegisterContractor(data=record_values(queries.registration_data(company) if company else {}))
+
+    @guard_edit(form, read_details)
+    def save(at: datetime) -> None:
+        actions.register_contractor(get_actor(), form.said(), at)
+
     return handle_form(
         form,
-        lambda at: actions.register_contractor(get_actor(), form.said(), at),
+        save,
         lambda refused: render_template(
             "execution/register.html", form=form, contractor=company, extra=format_refusal_lines(refused)
         ),

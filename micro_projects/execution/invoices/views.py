@@ -21,6 +21,7 @@ from micro_projects.kernel.payee_codes import get_official_code
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.i18n.messages import translate_message
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])
@@ -52,9 +53,15 @@ def complete_invoice(code: str, number: int) -> ResponseReturnValue:
 def correct_invoice(code: str, number: int) -> ResponseReturnValue:
     """Show and handle the form for correcting a manually entered invoice date or tax."""
     project = project_queries.project(code)
-    form = CorrectInvoice()
     request = project_queries.payment(project.id, number)
 
+    def read_details() -> Values:
+        invoice = queries.of_request(request).invoice
+        return {"issued_on": invoice.right_day, "tax": invoice.right_tax} if invoice else {}
+
+    form = CorrectInvoice(data=record_values(read_details()))
+
+    @guard_edit(form, read_details)
     def apply_correction(at: datetime) -> None:
         """Correct the invoice's date and tax with the submitted values."""
         details = InvoiceDetails(form.issued_on.data, form.tax.data or ZERO)

@@ -40,7 +40,7 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import guard_edit, record_values, record_version, require_unchanged
 from micro_projects.web.preview import label_preview
 
 
@@ -49,14 +49,19 @@ from micro_projects.web.preview import label_preview
 def announce_date(code: str) -> ResponseReturnValue:
     """Show and handle the form that announces or moves the day."""
     project = project_queries.project(code)
-    form = forms.AnnounceDate(planned_on=project.planned_on)
+    form = forms.AnnounceDate(data=record_values({"planned_on": project.planned_on}))
     if project.small_repair:
         form.planned_on.label.text = _("预计维修日期")
+
+    @guard_edit(form, lambda: {"planned_on": project.planned_on})
+    def save(at: datetime) -> None:
+        actions.announce_date(get_actor(), project, form.planned_on.data, at)
+
     return handle_project_form(
         project,
         "project.announce_date",
         form,
-        lambda at: actions.announce_date(get_actor(), project, form.planned_on.data, at),
+        save,
         title=_("预告维修日期") if project.small_repair else _("预告活动或到货日期"),
         step="purchase",
         label=label_preview(_("登记并公开")),

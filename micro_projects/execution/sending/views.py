@@ -14,13 +14,19 @@ from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Reason
-from micro_projects.execution.sending import actions, refund_actions
+from micro_projects.execution.sending import actions, queries, refund_actions
 from micro_projects.execution.sending.forms import SendingForm
 from micro_projects.execution.sending.rules import SendingDetails
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+    record_version,
+    require_unchanged,
+)
 from micro_projects.web.preview import label_preview
 
 
@@ -32,19 +38,30 @@ def record_sending(code: str, number: int) -> ResponseReturnValue:
     form = SendingForm()
     require_project_permission(project, "project.record_sending")
     payment = project_queries.payment(project.id, number)
+
+    def read_sending() -> Values:
+        status = queries.load_statuses(project.id).get(payment.id)
+        return {"sent_via": status.method, "sent_on": status.sent_on} if status else {}
+
+    record_values(read_sending())
     if request.method != "POST":
         status = actions.get_recordable_status(payment)
         likely_at = payment.state_since if status.is_held or status.state == "unrecorded" else now()
         form = SendingForm(
             sent_via=status.method, sent_on=status.sent_on or likely_at.astimezone(ZONE).date()
         )
+
+    @guard_edit(form, read_sending)
+    def save(at: datetime) -> None:
+        actions.record_sending(
+            get_actor(), project, payment, SendingDetails(form.sent_via.data, form.sent_on.data), at
+        )
+
     return handle_project_form(
         project,
         "project.record_sending",
         form,
-        lambda at: actions.record_sending(
-            get_actor(), project, payment, SendingDetails(form.sent_via.data, form.sent_on.data), at
-        ),
+        save,
         title=_("登记第%(n)d号付款的支付情况", n=number),
         lede=_(
             "请确认%(amount)s已支付给收款方后再登记。登记后，无法再以未支付为由撤回该笔付款。",

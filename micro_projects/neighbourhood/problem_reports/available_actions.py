@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from flask import url_for
 from sqlalchemy import select
 
 from micro_projects.extensions import db
@@ -19,6 +20,7 @@ from micro_projects.neighbourhood.problem_reports.forms import (
     RequestAssistanceForm,
     UrgentProjectForm,
 )
+from micro_projects.neighbourhood.problem_reports.models import UrgentRequest
 from micro_projects.neighbourhood.problem_reports.rules import UNFUNDED, list_pending_assistance
 from micro_projects.neighbourhood.service_requests import page_queries
 from micro_projects.neighbourhood.service_requests.dispatching import answers_as, get_recused_ids
@@ -26,6 +28,7 @@ from micro_projects.neighbourhood.service_requests.forms import Reason
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.web.access import may
 from micro_projects.web.context import now
+from micro_projects.web.optimistic_lock import Values, record_values
 
 
 def is_asked_to_assist(who: Actor, matter: ServiceRequest, turns: Sequence[ServiceRequestEvent]) -> bool:
@@ -75,6 +78,11 @@ def build_available_forms(
     return forms
 
 
+def read_urgent_request(request: UrgentRequest | None) -> Values:
+    """Return the undecided request that a further request, or the approval, replaces."""
+    return {name: getattr(request, name, None) for name in ("title", "why", "wish", "kind", "estimate")}
+
+
 def _build_urgent_forms(matter: ServiceRequest, who: Actor, has_reserve: bool) -> dict[str, Any]:
     """Return the forms to request or decide on an urgent project, filled with any undecided request."""
     approves = may(who, "proposal.urge", matter.place_id, matter.path)
@@ -84,6 +92,8 @@ def _build_urgent_forms(matter: ServiceRequest, who: Actor, has_reserve: bool) -
     forms: dict[str, Any] = {"approves_urgent": approves, "urgent_request": request}
     if has_reserve:
         forms["urgent"] = UrgentProjectForm(formdata=None, prefix="urgent-", obj=request)
+        endpoint = "neighbourhood.urgent" if approves else "neighbourhood.request_urgent_project"
+        record_values(read_urgent_request(request), url_for(endpoint, code=matter.code))
     if approves and request:
         forms["decline_urgent"] = Reason(formdata=None, prefix="decline-")
     return forms

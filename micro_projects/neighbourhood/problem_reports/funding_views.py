@@ -9,7 +9,8 @@ from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.problem_reports import funding_actions, urgent_actions
+from micro_projects.neighbourhood.problem_reports import funding_actions, urgent_actions, urgent_queries
+from micro_projects.neighbourhood.problem_reports.available_actions import read_urgent_request
 from micro_projects.neighbourhood.problem_reports.forms import UrgentProjectForm
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.forms import Reason
@@ -20,6 +21,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit
 from micro_projects.web.preview import publish
 
 
@@ -56,6 +58,11 @@ def _handle_urgent_form(code: str, action: Callable[..., object]) -> ResponseRet
     """Pass the details of an urgent project to the action that requests or orders it."""
     form = UrgentProjectForm(prefix="urgent-")
 
+    def read_request() -> Values:
+        matter_id = queries.by_code(code).id
+        return read_urgent_request(dict(urgent_queries.list_open_requests([matter_id])).get(matter_id))
+
+    @guard_edit(form, read_request)
     def submit_details(service_request: ServiceRequest, at: datetime) -> None:
         """Call the action with the form's values."""
         details = (form.why.data, form.wish.data, form.kind.data, form.estimate.data)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from datetime import datetime
 from typing import Any
 
@@ -37,8 +38,16 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.forms import Form
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+    record_version,
+    require_unchanged,
+)
 from micro_projects.web.preview import publish
 
 SHOWN = {
@@ -159,9 +168,9 @@ def assess(code: str) -> ResponseReturnValue:
     if assessments := condition_queries.assessments(proposal.id):
         form.began_with(assessments[0].aspects)
 
+    @guard_edit(form, lambda: _read_assessment(proposal), version=lambda: proposal.version)
     def save_assessment(at: datetime) -> None:
-        """Save the assessment unless the proposal's text changed since the page was loaded."""
-        require_unchanged(proposal.version)
+        """Save the assessment unless it or the proposal's text changed since the page was loaded."""
         risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
 
     return handle_form(
@@ -201,6 +210,32 @@ def _build_risk_form(proposal: Proposal) -> RiskForm:
     )
 
 
+def _read_assessment(proposal: Proposal) -> Values:
+    """Return the newest assessment as form data."""
+    form = RiskForm(formdata=None, meta={"csrf": False})
+    if assessments := condition_queries.assessments(proposal.id):
+        form.fill(assessments[0].assessment.who, assessments[0].aspects)
+    return dict(form.data)
+
+
+def _read_promise(proposal: Proposal, kind: str) -> Values:
+    """Return the newest answer to a condition, which a further one supersedes."""
+    row = condition_queries.promise(proposal.id, kind)
+    parts = (f"{row.at.astimezone(ZONE):%Y-%m-%d %H:%M}", row.who_told, row.conditions_told) if row else ()
+    withdrawn_at = row and row.withdrawn_at and row.withdrawn_at.astimezone(ZONE)
+    return {"row": row and row.id, "answer": " · ".join(filter(None, parts)), "withdrawn": withdrawn_at}
+
+
+def _guard_promise(form: Form, proposal: Proposal, kind: str) -> AbstractContextManager[None]:
+    """Refuse if the condition was answered, or the proposal's text changed, since the page was loaded."""
+    return guard_edit(
+        form,
+        lambda: _read_promise(proposal, kind),
+        version=lambda: proposal.version,
+        labels={"answer": _(condition_rules.CONDITIONS[kind]), "withdrawn": _("已撤回")},
+    )
+
+
 def _render_assessment_form(code: str, form: Any, extra: Any = ()) -> str:
     """Render the risk assessment form."""
     return _render_condition_form(
@@ -225,13 +260,11 @@ def promise_post(code: str, promise_kind: str) -> ResponseReturnValue:
     proposal = queries.by_code(code)
 
     def save_promise(at: datetime) -> None:
-        """Record the site consent or maintenance commitment unless the proposal's text changed since the page was
-        loaded.
-        """
-        require_unchanged(proposal.version)
-        actions.record_promise(
-            get_actor(), proposal, _read_promise_form(promise_kind, form, proposal, at), at
-        )
+        """Record the site consent or maintenance commitment."""
+        with _guard_promise(form, proposal, promise_kind):
+            actions.record_promise(
+                get_actor(), proposal, _read_promise_form(promise_kind, form, proposal, at), at
+            )
 
     return handle_form(
         form,
@@ -296,9 +329,9 @@ def record_not_applicable(code: str, promise_kind: str) -> ResponseReturnValue:
     template = "proposals/conditions/not_applicable.html"
 
     def save(at: datetime) -> None:
-        """Record the answer unless the proposal's text changed since the page was loaded."""
-        require_unchanged(proposal.version)
-        actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
+        """Record the answer."""
+        with _guard_promise(form, proposal, promise_kind):
+            actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
 
     return handle_form(
         form,
@@ -332,7 +365,8 @@ def take_back(code: str, promise_kind: str) -> ResponseReturnValue:
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
-        actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
+        with _guard_promise(form, proposal, promise_kind):
+            actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
 
     return handle_form(
         form,
@@ -360,6 +394,7 @@ def _render_condition_form(
     if "site" in form and details.version and not form.is_submitted():
         form.site.data = details.version.location
     labels = {**WORDS, **SHOWN}
+    record_values(_read_promise(proposal, kind) if kind else _read_assessment(proposal))
     record_version(proposal.version)
     return render_template(
         template,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
@@ -23,6 +24,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 
 
 @bp.get("/proposals/<code>/point")
@@ -42,9 +44,14 @@ def set_point(code: str) -> ResponseReturnValue:
     form.grid.choices = _build_grid_choices(map_)
     if not form.validate() or not form.says_something():
         return _render_location_page(form, code), 422
+
+    @guard_edit(form, lambda: _read_position(queries.newest(details.proposal.id)))
+    def save(at: datetime) -> None:
+        actions.set_point(get_actor(), details.proposal, form.where(map_.drawing.to), at)
+
     return handle_form(
         None,
-        lambda at: actions.set_point(get_actor(), details.proposal, form.where(map_.drawing.to), at),
+        save,
         lambda refused: _render_location_page(form, code, format_refusal_lines(refused)),
         address(code),
     )
@@ -61,6 +68,7 @@ def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
         raise Refused(refusal)
     map_ = _require_map(proposal)
     current_point = queries.newest(proposal.id)
+    record_values(_read_position(current_point))
     form.grid.choices = _build_grid_choices(map_)
     if current_point and not form.is_submitted():
         form.grid.data = current_point.grid
@@ -79,6 +87,11 @@ def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
         extra=list(extra),
         here=url_for("proposals.point", code=code),
     )
+
+
+def _read_position(current: Point | None) -> Values:
+    """Return the position that the form replaces; the page itself shows it."""
+    return {"position": repr((current.lon, current.lat, current.grid)) if current else ""}
 
 
 def spot(map_: Edition, point_: Point | None) -> tuple[int, int] | None:

@@ -290,7 +290,11 @@ class PlainForm(Form):
 
 def fill_from(form: Any, words: Text) -> None:
     """Prefill a form with a stored proposal text."""
-    for name in (*ProposalTextForm.TEXTS, "kind", "estimate"):
-        form[name].data = getattr(words, name)
-    if not words.estimate:
-        form.estimate.data = None
+    for name, value in read_text_values(words).items():
+        form[name].data = value
+
+
+def read_text_values(words: Text) -> dict[str, object]:
+    """Return a stored proposal text as form data."""
+    values = {name: getattr(words, name) for name in (*ProposalTextForm.TEXTS, "kind")}
+    return {**values, "estimate": words.estimate or None}

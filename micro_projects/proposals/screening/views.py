@@ -17,7 +17,7 @@ from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos.queries import list_photos
 from micro_projects.proposals.proposal import display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm, offer_grounds
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.proposals.screening import actions, decision_actions, queue
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -29,7 +29,13 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import between
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+    record_version,
+    require_unchanged,
+)
 from micro_projects.web.preview import publish
 
 
@@ -37,7 +43,7 @@ from micro_projects.web.preview import publish
 @allow("proposal.screening")
 def screening(code: str) -> ResponseReturnValue:
     """Show a proposal's screening page with the forms available to the user."""
-    return _render_screening_page(code, PrepareForm(), ReviewForm())
+    return _render_screening_page(code, None, ReviewForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
@@ -48,9 +54,9 @@ def prepare(code: str) -> ResponseReturnValue:
     proposal = queries.by_code(code)
     offer_grounds(form, queries.cycle_of(proposal).pack)
 
+    @guard_edit(form, lambda: _read_notes(queries.screening(proposal.id)), version=lambda: proposal.version)
     def save_notes(at: datetime) -> None:
-        """Save the screening notes unless the text changed since the page was loaded."""
-        require_unchanged(proposal.version)
+        """Save the screening notes unless they or the text changed since the page was loaded."""
         actions.prepare_screening(
             get_actor(), proposal, form.ground.data, form.note.data, at, **form.get_filled()
         )
@@ -89,12 +95,15 @@ def screen(code: str) -> ResponseReturnValue:
     return handle_form(
         form,
         save_screening,
-        lambda refused: _render_screening_page(
-            code, PrepareForm(formdata=None), form, format_refusal_lines(refused)
-        ),
+        lambda refused: _render_screening_page(code, None, form, format_refusal_lines(refused)),
         lambda _saved: _lead_on(proposal, "proposal.screen"),
         within=publish,
     )
+
+
+def _read_notes(row: Screening | None) -> Values:
+    """Return what the form for screening notes replaces."""
+    return {"ground": row.prepared_ground, "note": row.prepared_note} if row else {"ground": "", "note": ""}
 
 
 def _lead_on(proposal: Proposal, step_name: str) -> str:
@@ -118,6 +127,8 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
     prepares = may(get_actor(), "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(prepares or not is_recused, rules.OWN_INTEREST)
     record_version(proposal.version)
+    notes = record_values(_read_notes(details.screening), url_for("proposals.prepare", code=proposal.code))
+    notes_form = notes_form or PrepareForm(formdata=None, data=notes)
     for form in (notes_form, decision_form):
         offer_grounds(form, details.cycle.pack)
     return render_template(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from decimal import Decimal
 from typing import Any
 
 from flask import current_app, render_template, request, url_for
@@ -32,7 +33,11 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    Values,
+    guard_edit,
+    record_values,
+)
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create
 
@@ -139,7 +144,7 @@ def lesson(code: str) -> ResponseReturnValue:
     """Show the form for writing or editing a project's lesson."""
     row = queries.past(code).past
     number = quantity(row.quantity) if row.quantity else None
-    form = Lesson(formdata=None, lesson=row.lesson, what=row.what, unit=row.unit)
+    form = Lesson(formdata=None, data=_read_lesson(row))
     form.quantity.raw_data = [number] if number else None
     return _render_lesson_form(code, form)
 
@@ -148,7 +153,7 @@ def _render_lesson_form(code: str, form: Lesson, refused: Refused | None = None)
     """Check permission and render the lesson form with any error."""
     entry = queries.past(code)
     permit(get_actor(), "library.write_lesson", entry.past.place_id, entry.past.path)
-    record_version(_get_lesson_version(entry.past))
+    record_values(_read_lesson(entry.past))
     return render_template(
         "supervision/library/lesson.html",
         past=entry.past,
@@ -158,11 +163,10 @@ def _render_lesson_form(code: str, form: Lesson, refused: Refused | None = None)
     )
 
 
-def _get_lesson_version(row: PastProject) -> str:
-    """Return a project library entry's lesson and quantity fields as a string, for use as an optimistic-locking
-    version.
-    """
-    return repr((row.lesson, row.what, row.quantity, row.unit))
+def _read_lesson(row: PastProject) -> Values:
+    """Return what the lesson form replaces."""
+    number = Decimal(quantity(row.quantity)) if row.quantity else None
+    return {"lesson": row.lesson, "what": row.what, "quantity": number, "unit": row.unit}
 
 
 @bp.post("/library/<code>/lesson")
@@ -171,9 +175,9 @@ def write_lesson(code: str) -> ResponseReturnValue:
     """Save and publish the submitted lesson, then redirect to the library entry."""
     form = Lesson()
 
+    @guard_edit(form, lambda: _read_lesson(queries.past(code).past))
     def save_lesson(at: datetime) -> None:
         """Save the lesson, unless it has changed since the form was shown."""
-        require_unchanged(_get_lesson_version(queries.past(code).past))
         actions.write_lesson(get_actor(), project_queries.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(

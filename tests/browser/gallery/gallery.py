@@ -102,6 +102,7 @@ def environment(lang: str = "zh") -> Environment:
         "csrf_token": lambda: "token",
         "page_number": lambda: "number",
         "page_shown": lambda action: "",
+        "list_saved_meanwhile": lambda action: [],
         "load_record_notice": lambda *titles, finding_text: None,
         "find_page_record": lambda: None,
         "static_url": lambda path: "static/" + path,

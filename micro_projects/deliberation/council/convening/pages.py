@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from flask import render_template
+from flask import render_template, url_for
 
 from micro_projects.community.next_steps.display import describe_steps
 from micro_projects.community.next_steps.remedies import find_remedy
@@ -41,7 +41,7 @@ from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.web.access import may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import hash_version
+from micro_projects.web.optimistic_lock import Values, hash_version, record_values
 from micro_projects.web.paging import after_id, page
 
 SESSIONS_PER_PAGE = 10
@@ -131,8 +131,14 @@ def _prefix_field_ids(by: str, form: PetitionForm) -> PetitionForm:
 
 def _build_reschedule_form(session: CouncilSession) -> MoveSession:
     """Return the rescheduling form, prefilled with the session's current time and venue."""
-    at = session.starts_at.astimezone(ZONE).replace(tzinfo=None)
-    return MoveSession(None, starts_at=at, venue=session.venue, online=session.online)
+    action = url_for("council.move_session", code=session.code)
+    return MoveSession(None, data=record_values(read_schedule(session), action))
+
+
+def read_schedule(session: CouncilSession) -> Values:
+    """Return what the rescheduling form replaces."""
+    starts_at = session.starts_at.astimezone(ZONE).replace(tzinfo=None)
+    return {"starts_at": starts_at, "venue": session.venue, "online": session.online}
 
 
 def _build_office_decision_forms(

@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.committee import limits as committee_li
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.convening import rescheduling
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
-from micro_projects.deliberation.council.convening.pages import session_page
+from micro_projects.deliberation.council.convening.pages import read_schedule, session_page
 from micro_projects.deliberation.council.live import console, state_cache, state_updates
 from micro_projects.deliberation.council.minutes.progress import load_progress
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -39,7 +39,7 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import Page, handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, format_errors
-from micro_projects.web.optimistic_lock import hash_version
+from micro_projects.web.optimistic_lock import guard_edit, hash_version
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
@@ -305,11 +305,16 @@ def move_session(code: str) -> ResponseReturnValue:
     """Change a session's time or venue, keeping its agenda and papers."""
     session = queries.session(code)
     form = MoveSession()
+
+    @guard_edit(form, lambda: read_schedule(session))
+    def move(at: datetime) -> None:
+        rescheduling.move(
+            get_actor(), session, form.when(), form.venue.data, form.online.data or "", form.reason.data, at
+        )
+
     return handle_form(
         form,
-        lambda at: rescheduling.move(
-            get_actor(), session, form.when(), form.venue.data, form.online.data or "", form.reason.data, at
-        ),
+        move,
         lambda refused: session_page(code, moving=form, extra=format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from flask import request, url_for
 from flask.typing import ResponseReturnValue
 
@@ -19,12 +21,13 @@ from micro_projects.deliberation.council.motions import actions, vote_effects, v
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.forms import Move, OfficeDecision
+from micro_projects.deliberation.council.sessions.stored_messages import format_stored_message
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged
+from micro_projects.web.optimistic_lock import guard_edit, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
@@ -96,9 +99,14 @@ def reword(code: str, number: int) -> ResponseReturnValue:
     form = Move()
     for_self = "own" in request.form
     motion = queries.motion(session.id, number)
+
+    @guard_edit(form, lambda: {"text": format_stored_message(motion.text, motion.text_facts)})
+    def save_text(at: datetime) -> None:
+        actions.reword(get_actor(), session, motion, form.text.data, at)
+
     return handle_form(
         form,
-        lambda at: actions.reword(get_actor(), session, motion, form.text.data, at),
+        save_text,
         build_error_renderer(code, for_self, form),
         lambda _: redirect_to_session(code, for_self),
     )

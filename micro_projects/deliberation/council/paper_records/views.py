@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.convening.upcoming_motions import NOT_R
 from micro_projects.deliberation.council.paper_records import actions, queries, rules
 from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
 from micro_projects.deliberation.council.recusals.queries import challenges_in
 from micro_projects.deliberation.council.refusals import NOT_DUE_ANY_MORE
@@ -40,7 +41,14 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import format_errors
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import (
+    CHANGED,
+    Values,
+    guard_edit,
+    record_values,
+    record_version,
+    require_unchanged,
+)
 from micro_projects.web.preview import publish
 
 
@@ -56,6 +64,7 @@ def enter_record(code: str) -> ResponseReturnValue:
     blocked = [number for number, reason in obstacles.items() if reason not in DELAYS]
     form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id), blocked)
 
+    @guard_edit(form, lambda: _read_entry(queries.find_record(session.id)))
     def save(now: datetime) -> None:
         """Store the scan and the record."""
         started_at, ended_at = (field.data.replace(tzinfo=ZONE) for field in (form.started_at, form.ended_at))
@@ -66,6 +75,7 @@ def enter_record(code: str) -> ResponseReturnValue:
 
     def render(refused: Refused | None) -> str:
         """Render the form, naming the item of each error."""
+        record_values(_read_entry(form.earlier))
         errors = _format_refusals(refused, obstacles)
         for vote in form.votes:
             errors += [
@@ -79,6 +89,7 @@ def enter_record(code: str) -> ResponseReturnValue:
             session_state=session_state,
             form=form,
             extra=errors,
+            is_outdated=refused is not None and refused.refusal is CHANGED,
             obstacles=obstacles,
             delays=DELAYS,
             may_depart=session_queries.is_streamlined(session),
@@ -149,6 +160,11 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
         motion_labels=MOTIONS,
         outcomes=MOTION_STATES,
     )
+
+
+def _read_entry(record: PaperRecord | None) -> Values:
+    """Return what tells one entry of a paper record from the next."""
+    return {"record": record.id if record else None}
 
 
 def _require_same_record(session: CouncilSession) -> None:

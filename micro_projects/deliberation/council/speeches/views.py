@@ -23,6 +23,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
+from micro_projects.web.optimistic_lock import guard_edit
 from micro_projects.web.transactions import begin_write
 
 
@@ -69,11 +70,12 @@ def write_down(code: str, number: int) -> ResponseReturnValue:
     session = queries.session(code)
     form = SpeechSummaryForm()
     speech = speech_queries.speech(session.id, number)
-    return _handle_chair_form(
-        code,
-        form,
-        lambda at: actions.write_down(get_actor(), session, speech, form.said.data or "", at),
-    )
+
+    @guard_edit(form, lambda: {"said": speech.said})
+    def save_summary(at: datetime) -> None:
+        actions.write_down(get_actor(), session, speech, form.said.data or "", at)
+
+    return _handle_chair_form(code, form, save_summary)
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/rule")

@@ -29,6 +29,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 from micro_projects.web.transactions import begin_create, begin_write
 
 NO_STANCE = display.NO_STANCE
@@ -184,8 +185,12 @@ def revise(code: str, token: str) -> ResponseReturnValue:
     proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
-    form = RevisionForm(formdata=None, data={"text": queries.newest_text(comment.id).text})
-    return _render_revision_page(proposal_page, comment, token, form)
+    return _render_revision_page(proposal_page, comment, token, None)
+
+
+def _read_text(comment: Comment) -> Values:
+    """Return what a revision replaces."""
+    return {"text": queries.newest_text(comment.id).text}
 
 
 @bp.post("/proposals/<code>/discussion/<token>/revise")
@@ -197,6 +202,7 @@ def revise_post(code: str, token: str) -> ResponseReturnValue:
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
 
+    @guard_edit(form, lambda: _read_text(comment))
     def save_revision(at: datetime) -> None:
         """Save the edited text of the comment."""
         correcting = request.form.get("correcting") == "yes"
@@ -216,9 +222,11 @@ def revise_post(code: str, token: str) -> ResponseReturnValue:
 
 
 def _render_revision_page(
-    proposal_page: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
+    proposal_page: ProposalPage, comment: Comment, token: str, form: RevisionForm | None, extra: Any = ()
 ) -> str:
     """Render the form for editing a comment."""
+    stored = record_values(_read_text(comment))
+    form = form or RevisionForm(formdata=None, data=stored)
     return render_template(
         "deliberation/discussion/comments/revise.html",
         sheet=proposal_page,

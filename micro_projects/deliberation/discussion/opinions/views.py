@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from datetime import datetime
 from typing import Any
 
@@ -28,8 +29,10 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.forms import Form
 from micro_projects.web.i18n.locale import force_chinese
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values, record_version
 from micro_projects.web.preview import publish
 
 
@@ -124,9 +127,11 @@ def opinion_post(code: str, opinion_kind: str) -> ResponseReturnValue:
     form = _build_opinion_form(opinion_kind, proposal)
 
     def record_opinion(at: datetime) -> None:
-        """Record the submitted opinion, unless the proposal changed after the page was loaded."""
-        require_unchanged(proposal.version)
-        actions.give_opinion(get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at)
+        """Record the submitted opinion."""
+        with _guard_opinion(form, proposal, opinion_kind):
+            actions.give_opinion(
+                get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at
+            )
 
     return handle_form(
         form,
@@ -182,12 +187,12 @@ def quotation_post(code: str) -> ResponseReturnValue:
     proposal = proposal_queries.by_code(code)
 
     def record_quotation(at: datetime) -> None:
-        """Record the commissioned quotation, unless the proposal changed after the page was loaded."""
-        require_unchanged(proposal.version)
+        """Record the commissioned quotation."""
         quoted_by = form.who.data
         items = form.items.items
         text = form.text.data or ""
-        actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
+        with _guard_opinion(form, proposal, "price"):
+            actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
 
     return handle_form(
         form,
@@ -205,6 +210,25 @@ def _render_quotation_page(code: str, form: Any, extra: Any = ()) -> str:
     )
 
 
+def _read_opinion(proposal: Proposal, kind: str) -> Values:
+    """Return the opinion that a further one of its kind supersedes."""
+    row = queries.get_current_opinions(proposal).of.get(kind)
+    parts = (f"{row.at.astimezone(ZONE):%Y-%m-%d %H:%M}", row.price, row.explanation_told) if row else ()
+    summary = " · ".join(str(part) for part in parts if part)
+    is_favourable = row is not None and row.favourable
+    return {"row": row and row.id, "for": is_favourable and summary, "against": not is_favourable and summary}
+
+
+def _guard_opinion(form: Form, proposal: Proposal, kind: str) -> AbstractContextManager[None]:
+    """Refuse if such an opinion was given, or the proposal changed, since the page was loaded."""
+    return guard_edit(
+        form,
+        lambda: _read_opinion(proposal, kind),
+        version=lambda: proposal.version,
+        labels={"for": _("肯定意见"), "against": _("否定意见")},
+    )
+
+
 def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
     """Render an opinion or quotation form; raises `Refused` without permission or with a conflict of interest."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
@@ -213,6 +237,7 @@ def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra
     require(proposal_page.version is not None, proposal_rules.NO_PROPOSAL)
     require(not condition_queries.interested(proposal, get_actor().id), proposal_rules.OWN_INTEREST)
     record_version(proposal.version)
+    record_values(_read_opinion(proposal, kind))
     return render_template(
         template,
         sheet=proposal_page,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
@@ -20,6 +22,7 @@ from micro_projects.execution.project import award_queries
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
+from micro_projects.web.optimistic_lock import guard_edit, record_values
 
 
 def _read_account_details(form: Account) -> AccountDetails:
@@ -114,12 +117,16 @@ def paying_account(place: str) -> ResponseReturnValue:
     area = get_permitted_place(place, "bank.open_account")
     account = queries.paying_account(area.id)
     form = Account(holder=account.holder if account else "")
+    record_values({"account": account and account.id})  # the page itself shows it
+
+    @guard_edit(form, lambda: {"account": (current := queries.paying_account(area.id)) and current.id})
+    def save(at: datetime) -> None:
+        actions.open_account(get_actor(), area, form.holder.data or "", _read_account_details(form), at)
+
     return handle_bank_form(
         "execution/bank/accounts/paying_account.html",
         form,
-        lambda now: actions.open_account(
-            get_actor(), area, form.holder.data or "", _read_account_details(form), now
-        ),
+        save,
         lambda: url_for("bank.overview", place=place),
         place=area,
         paying_account=account,
