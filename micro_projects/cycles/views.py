@@ -27,6 +27,7 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
+from micro_projects.web.optimistic_lock import guard_edit, record_values
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
@@ -58,7 +59,7 @@ def _build_plan_form(community: Place) -> PlanCycle:
     if year := _get_batch_year():
         ruleset = actions.get_latest_batch(community, year, now()).pack
     elif cycles and queries.is_setup_plan(community, cycles[0]):
-        return PlanCycle(data=_read_plan(cycles[0]))
+        return PlanCycle(data=record_values(_read_plan(cycles[0])))
     else:
         taken_years = {cycle.year for cycle in cycles if cycle.state != "dropped"}
         year = next(
@@ -83,6 +84,11 @@ def _read_plan(cycle: Cycle) -> dict[str, Any]:
         if phase.ends_at:
             data[f"{name}_to"] = phase.ends_at.astimezone(ZONE).date() - timedelta(days=1)
     return data
+
+
+def _read_latest_plan(community: Place) -> dict[str, Any]:
+    cycles = queries.of_place(community.id)
+    return _read_plan(cycles[0]) if cycles else {}
 
 
 @bp.app_template_global()
@@ -153,7 +159,7 @@ def plan_post(place: str) -> ResponseReturnValue:
         if not form.confirm.data:
             actions.require_valid_plan(*planned, now(), batch=batch)
             return _render_preview(form, community)
-        with begin_write() as at:
+        with begin_write() as at, guard_edit(form, lambda: _read_latest_plan(community)):
             cycle = actions.plan(get_actor(), *planned, at, batch=batch)
     except Refused as refused:
         return _render_plan_page(form, community, format_refusal_lines(refused)), refused.refusal.status

@@ -31,6 +31,7 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form
+from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 from micro_projects.web.transactions import begin_write
 
 
@@ -139,8 +140,14 @@ def edit_settings(place: str) -> ResponseReturnValue:
     community = place_queries.community(place)
     by = get_actor()
     permit(by, "founding.edit_settings", community.id, community.path)
-    form = SettingsForm(obj=community, features=[code for code in FEATURES if community.uses(code)])
 
+    def read_settings() -> Values:
+        values = {name: getattr(community, name) for name in ("needs_id_number", "address", "phone")}
+        return {**values, "features": [code for code in FEATURES if community.uses(code)]}
+
+    form = SettingsForm(data=record_values(read_settings()))
+
+    @guard_edit(form, read_settings)
     def save_settings(at: datetime) -> None:
         """Store the settings and the new grids."""
         actions.save_settings(

@@ -24,12 +24,13 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.forms import fill_from
 from micro_projects.proposals.proposal.redacted_text import list_redacted_strings, redact_text
 from micro_projects.proposals.proposal.transitions import is_worker, require_author
+from micro_projects.proposals.versions.correction_views import read_current_text
 from micro_projects.proposals.versions.display import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.optimistic_lock import guard_edit, record_values, record_version
 from micro_projects.web.preview import publish
 
 
@@ -54,9 +55,9 @@ def amend_post(code: str) -> ResponseReturnValue:
     if not form.validate() or not form.complete():
         return _render_amend_page(form, code), 422
 
+    @guard_edit(form, lambda: read_current_text(proposal), version=lambda: proposal.version)
     def save_amendment(at: datetime) -> None:
         """Save the amendment, unless the proposal changed after the page was loaded."""
-        require_unchanged(proposal.version)
         actions.amend(get_actor(), proposal, form.words(), at)
 
     return handle_form(
@@ -73,6 +74,7 @@ def _render_amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
     proposal_page = proposal_page_queries.load_proposal_page(code)
     require_author(get_actor(), proposal_page.proposal)
     record_version(proposal_page.proposal.version)
+    record_values(read_current_text(proposal_page.proposal))
     return render_template(
         "deliberation/discussion/texts/amend.html",
         sheet=proposal_page,
@@ -106,8 +108,10 @@ def offer(code: str) -> ResponseReturnValue:
     others = _read_codes(form.others.data, proposal.code)
     return handle_form(
         None,
-        lambda at: actions.offer_merge(
-            get_actor(), proposal, [*map(proposal_queries.by_code, others)], form.words(), at
+        guard_edit(form, lambda: read_current_text(proposal))(
+            lambda at: actions.offer_merge(
+                get_actor(), proposal, [*map(proposal_queries.by_code, others)], form.words(), at
+            )
         ),
         lambda refused: _render_offer_page(
             form, proposal_page_queries.load_proposal_page(code), format_refusal_lines(refused)
@@ -132,6 +136,7 @@ def _render_offer_page(
 ) -> str:
     """Render the form for offering a merge; raises `Refused` unless the user may act as the proposal's author."""
     require_author(get_actor(), proposal_page.proposal)
+    record_values(read_current_text(proposal_page.proposal))
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",
         sheet=proposal_page,
