@@ -154,7 +154,7 @@ class PeopleStep(Form):
     term_until = DateField(
         _l("本届任期结束日期（当日起卸任）"),
         [Optional()],
-        description=_l("如不填写，默认任期三年，自今日起算。"),
+        description=_l("如不填写，默认任期五年，自今日起算。"),
     )
     has_objection_box = BooleanField(
         _l("社区设有实体意见箱"), description=_l("勾选后，每次公示期满均须开启意见箱，并登记箱内来件。")

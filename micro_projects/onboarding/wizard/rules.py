@@ -17,7 +17,8 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 FEWEST_MEMBERS = 3
 MOST_MEMBERS = 60
-TERM_YEARS = 3
+TERM_YEARS = 5
+"""The term of the residents' committee and of its supervisors, by law."""
 SIMILAR_NAMES = N_("“%(first)s”与“%(second)s”姓名相近，将按两人分别登记。如为同一人，请返回修改。")
 NO_WORKBOOK = Refusal(
     "sole_community",
@@ -43,6 +44,8 @@ DUTIES = {
     "affairs": Duty(N_("居务监督委员会"), N_("监督抽签和补选，受理有关资金和廉洁问题的反映。")),
     "auditor": Duty(N_("审计员"), N_("事后抽查项目和账目。")),
 }
+ALL_DUTIES = DUTIES | {"committee": Duty(N_("社区党委 · 居委会"), N_("组织补选，登记换届。"))}
+"""With the one that a council can do without."""
 # Besides the pairs that auditors are warned about: those where one person would block a two-person step.
 _SEPARATE = PAIRS | {
     frozenset(pair)
@@ -84,7 +87,7 @@ class Setup:
 
 def list_separate_duties(role: str) -> list[str]:
     """Return the duties that the holder of `role` must leave to others."""
-    return [other for other in DUTIES if frozenset({role, other}) in _SEPARATE]
+    return [other for other in ALL_DUTIES if frozenset({role, other}) in _SEPARATE]
 
 
 def find_clash(role: str, holders: Mapping[str, str]) -> str | None:
