@@ -24,6 +24,11 @@ def to_simplified(text: str) -> str:
     return text if text.isascii() else _load_converter("t2s")(text)
 
 
+def list_traditional_spellings(text: str) -> list[str]:
+    """Return simplified text as it is written in Hong Kong and in Taiwan."""
+    return [_load_converter(direction)(text) for direction in ("s2hk", "s2tw")]
+
+
 def list_numeral_spellings(text: str) -> list[str]:
     """Return the text, then with the numbers of buildings and the like in digits and in Chinese numerals."""
     digits = _NUMBERED.sub(lambda match: _spell_number(match[1], in_digits=True), text)

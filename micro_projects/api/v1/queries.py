@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.rules import NO_CYCLE
+from micro_projects.db.text_search import match_words
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.moderation.queries import load_moderation_status
 from micro_projects.disclosure.log.models import LogEntry, Notice
@@ -120,7 +121,7 @@ def list_proposals(query: Query, *conditions: ColumnElement[bool]) -> Rows:
     if "batch" in query:  # a pooled proposal belongs to no batch yet
         statement = statement.where(Proposal.number.is_not(None))
     if query.get("q"):
-        statement = statement.where(Proposal.title.icontains(query["q"], autoescape=True))
+        statement = statement.where(match_words(query["q"], Proposal.title, SubjectRow.code))
     return _load_newest(statement.where(Proposal.is_public, *conditions), query)
 
 

@@ -12,6 +12,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person, PersonKey
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.contractors.models import Contractor, RepresentativeChange, Suspension
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
@@ -21,6 +22,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.kernel.text import normalize_width
 
 HOLDERS = "firm_holders"
 
@@ -149,8 +151,8 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
     )
     if words:
         query = query.where(
-            Contractor.name.icontains(words, autoescape=True)
-            | Contractor.credit_code.startswith(words.upper(), autoescape=True)
+            match_words(words, Contractor.name)
+            | Contractor.credit_code.startswith(normalize_width(words).upper(), autoescape=True)
         )
     return [(row[0], row[1]) for row in db.session.execute(query)]
 

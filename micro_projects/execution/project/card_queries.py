@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.text_search import match_words
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
@@ -118,9 +119,7 @@ def list_cards(
     if wanted.cycle_id:
         query = query.where(or_(card.cycle_id == wanted.cycle_id, card.cycle_id.is_(None)))
     if wanted.words:
-        query = query.where(
-            card.title.icontains(wanted.words, autoescape=True) | (card.code == wanted.words.upper())
-        )
+        query = query.where(match_words(wanted.words, card.title, card.code))
     if after:
         cursor = select(sort_key, card.code).where(
             (card.code == after) | (card.id == (parse_integer(after) or 0))

@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import Row, Select, select, tuple_
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.text_search import match_words
 from micro_projects.extensions import db
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.photos import queries as photo_queries
@@ -75,8 +76,7 @@ def list_cards(
     if wanted.kind:
         query = query.where(Proposal.kind == wanted.kind)
     if wanted.words:
-        in_title = Proposal.title.icontains(wanted.words, autoescape=True)
-        query = query.where(in_title | (SubjectRow.code == wanted.words.upper()))
+        query = query.where(match_words(wanted.words, Proposal.title, SubjectRow.code))
     return db.session.execute(query.limit(limit)).all()
 
 

@@ -12,6 +12,7 @@ from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement
@@ -35,10 +36,7 @@ def search_projects(
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(within(SubjectRow.path, paths))
-        .where(
-            Project.title.icontains(words, autoescape=True)
-            | SubjectRow.code.icontains(words, autoescape=True)
-        )
+        .where(match_words(words, Project.title, SubjectRow.code))
     )
     if before:
         query = query.where(Project.id < before)

@@ -16,6 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import find_for_new_proposal
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.text_search import match_words
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
@@ -101,23 +102,19 @@ def _select_recently_completed(place_id: int, limit: int) -> Select[PastProject,
 
 
 def search(words: str, kind: str = "", place_id: int | None = None) -> list[LibraryEntry]:
-    """Return past projects matching the search text, most similar first.
-
-    Text without indexable terms is matched against titles.
-    """
+    """Return the past projects most similar to the search text, then the others whose title or code matches it."""
     weights = similar_rules.weights(words, "")
-    if weights:
-        rows = _find_candidates(weights, kind, place_id)
-        texts = [
-            similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
-            for entry in rows.values()
-        ]
-        return [rows[key] for _likeness, key in similar_rules.ranked(weights, texts)]
-    query = _apply_filters(_select_entries(), kind, place_id).where(
-        PastProject.title.icontains(words, autoescape=True)
-    )
-    rows_found = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST))
-    return [LibraryEntry(*row) for row in rows_found]
+    rows = _find_candidates(weights, kind, place_id) if weights else {}
+    texts = [
+        similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
+        for entry in rows.values()
+    ]
+    found = {key: rows[key] for _likeness, key in similar_rules.ranked(weights, texts)}
+    query = _apply_filters(_select_entries(), kind, place_id)
+    query = query.where(match_words(words, PastProject.title, SubjectRow.code))
+    for row in db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST)):
+        found.setdefault(row[0].project_id, LibraryEntry(*row))
+    return list(found.values())
 
 
 def find_similar_projects(title: str, wish: str, kind: str, path: str) -> list[PastPrice]:

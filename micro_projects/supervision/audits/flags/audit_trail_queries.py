@@ -13,6 +13,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
+from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -130,7 +131,7 @@ def _match_subject_code(code: str) -> ColumnElement[bool]:
     using an id list if few subjects match.
     """
     titles = _select_titles()
-    titled = select(titles.c.id).where(titles.c.title.icontains(code, autoescape=True))
+    titled = select(titles.c.id).where(match_words(code, titles.c.title))
     begins = SubjectRow.code.startswith(capitals(code), autoescape=True) | SubjectRow.id.in_(titled)
     ids = db.session.scalars(select(SubjectRow.id).where(begins).limit(FEW + 1)).all()
     return AuditEntry.about_id.in_(ids) if len(ids) <= FEW else begins
