@@ -233,8 +233,13 @@ def _build_outgoing_lines(
             msgid = displayed[notification.id]["msgid"] if notification.subject_id else notification.msgid
             key = msgid, subject_urls.get(notification.subject_id or 0, notification.url)
             latest[key] = max(notification, latest.get(key, notification), key=lambda candidate: candidate.id)
+    # The same words about one record, such as a day's comments, lead to different places but need one line.
+    distinct = {
+        (msgid, notification.facts, notification.topic or url): (url, notification)
+        for (msgid, url), notification in latest.items()
+    }
     lines: list[canonical.Value] = []
-    for (_, url), notification in latest.items():
+    for url, notification in distinct.values():
         if (line := _build_outgoing_line(notification, url)) not in lines:
             lines.append(line)
     return lines

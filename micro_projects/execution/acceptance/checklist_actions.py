@@ -261,7 +261,11 @@ def _disclose_faults(
     contract = parties.contract_in_force(project)
     contractor_person = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(
-        [contractor_person], build_message(TO_RECTIFY, title=project.title), url(project), now, at_once=True
+        [contractor_person],
+        build_message(TO_RECTIFY, title=project.title),
+        f"{url(project)}/acceptance",
+        now,
+        at_once=True,
     )
     names = [item.text for item in failed]
     message = build_message(

@@ -95,5 +95,8 @@ def answer_impression(by: Actor, project: Project, said: Impression, words: str,
     audit_trail.write_audit_entry(by, "project.answer_impression", project.ref, now, impression=said.id)
     task_actions.complete_task(project, "answer_impression", now, said.id)
     inbox.send_notification(
-        [said.author_id], build_message(IMPRESSION_ANSWERED, title=project.title), url(project), now
+        [said.author_id],
+        build_message(IMPRESSION_ANSWERED, title=project.title),
+        f"{url(project)}/acceptance",
+        now,
     )

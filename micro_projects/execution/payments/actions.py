@@ -245,7 +245,9 @@ def release_payment(
         if request.withheld
         else build_message(PAYMENT_RELEASED, **params)
     )
-    inbox.send_notification([parties.payee(request)], message, url(project), now)
+    inbox.send_notification(
+        [parties.payee(request)], message, f"{url(project)}/payments/{request.number}", now
+    )
     sending_actions.open_record(by, project, request, sending, now)
     _post_payment(by, project, request, sending, now)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
@@ -310,7 +312,9 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     task_actions.complete_task(project, "verify_payment", now, request.id)
     task_actions.complete_task(project, "release_payment", now, request.id)
     message = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
-    inbox.send_notification([parties.payee(request)], message, url(project), now)
+    inbox.send_notification(
+        [parties.payee(request)], message, f"{url(project)}/payments/{request.number}", now
+    )
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_contract_over(project, contract) and request.kind not in KEPT:
         settlement_actions.open_claim_task(project, contract, claims.claim(project, contract, now), now)

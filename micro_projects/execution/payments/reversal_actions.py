@@ -124,7 +124,7 @@ def propose_reversal(
     text = WITHDRAWAL_ASKED if cause == "unsent" else REVERSAL_ASKED
     message = build_message(text, title=project.title, number=request.number, at=due)
     confirmers = offices - task_actions.get_recused_ids(project, "confirm_reversal", request.id, now)
-    inbox.send_notification(confirmers, message, url(project), now)
+    inbox.send_notification(confirmers, message, f"{url(project)}/payments/{request.number}", now)
     return reversal
 
 
@@ -266,7 +266,9 @@ def _reduce_advance_owed(
         message = build_message(notifications.OWES_NOTHING_MAY_ASK, **params, left=left)
     else:
         message = build_message(notifications.OWES_NOTHING, **params)
-    inbox.send_notification([parties.payee(request)], withdrawal or message, url(project), now)
+    inbox.send_notification(
+        [parties.payee(request)], withdrawal or message, f"{url(project)}/payments/{request.number}", now
+    )
 
 
 def decline_reversal(
@@ -318,7 +320,9 @@ def _prompt_new_request(
         )
     net_amount = request.amount - request.withheld
     message = build_message(PAYMENT_REVERSED, title=project.title, number=request.number, amount=net_amount)
-    inbox.send_notification([parties.payee(request)], withdrawal or message, url(project), now)
+    inbox.send_notification(
+        [parties.payee(request)], withdrawal or message, f"{url(project)}/payments/{request.number}", now
+    )
 
 
 def _build_log_facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:

@@ -223,7 +223,7 @@ def _create_invitation(
     inbox.send_notification(
         _list_invitee_ids(project, now),
         build_message(INVITED, title=project.title, at=opens_at),
-        url(project),
+        f"{url(project)}/procurement",
         now,
     )
     message = build_message(
@@ -255,7 +255,9 @@ def notify_bidders_of_restore(since: datetime, now: datetime) -> None:
             message = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
         else:
             message = build_message(QUOTATIONS_LOST, **facts)
-        inbox.send_notification(_list_invitee_ids(project, now), message, url(project), now, at_once=True)
+        inbox.send_notification(
+            _list_invitee_ids(project, now), message, f"{url(project)}/procurement", now, at_once=True
+        )
 
 
 def require_can_quote(
