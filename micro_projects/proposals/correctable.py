@@ -22,6 +22,7 @@ from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.procedure import UNSCREENED
 from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
 from micro_projects.proposals.proposal.transitions import require_no_vote
@@ -94,9 +95,11 @@ class Title(Correctable):
             add_version(proposal, replace(text, title=title), edit.requester.id, now)
         else:
             self._annotate(title, now)
-        if proposal is not None and proposal.author_id != edit.requester.id:
+        if proposal is not None:
             message = build_message(RETITLED, code=self.code)
-            inbox.send_notification([proposal.author_id], message, f"/proposals/{self.code}", now)
+            inbox.send_notification(
+                authors(proposal.id) - {edit.requester.id}, message, f"/proposals/{self.code}", now
+            )
 
     def follow_redaction(self, now: datetime) -> None:
         """Hide a redacted title, or show a restored one."""

@@ -35,6 +35,7 @@ from micro_projects.proposals.prior_review import next_steps as prior_review_nex
 from micro_projects.proposals.proposal import (
     actions,
     author_queries,
+    co_authors,
     deferrals,
     disclosure_actions,
     page_queries,
@@ -237,6 +238,8 @@ BINDINGS = (
     disclosure_hookspecs.list_correctable.bind("proposal", list_proposal_records),
     # Bound here because the notifications package is lower and cannot import these events.
     hookspecs.proposal_transitioned.bind(inbox_hooks.notify_of_transition),
+    hookspecs.proposals_transitioned.bind(co_authors.notify_co_authors_of_transition),
+    hookspecs.proposal_text_changed.bind(co_authors.notify_co_authors_of_version),
     inbox_hookspecs.describe_subjects.bind("proposal", describe),
     inbox_hookspecs.find_milestones.bind("proposal", find_milestones),
     disclosure_hookspecs.get_proposal_titles.bind(titles),

@@ -198,6 +198,7 @@ def test_withdrawn_repriced_and_postponed_items_under_rules_with_two_meetings(ba
     confirm(council)
     minutes = batch.read("resident02", f"/sessions/{council.code}/minutes")
     assert (minutes.count(ENDED["withdrawn"]), minutes.count("本项留待下次会议")) == (1, 1)
+    assert re.search(r"留待下次会议的：第\d项", minutes)  # only the one that returns
 
     council.convene(
         days=10, order={f"proposal.resolve:{tea.code}": 1}

@@ -149,6 +149,7 @@ class ProposalDetail(Proposal, ProposalOutcomes):
     corrections_url = PageUrl("notices.show_corrections")
     batch = fields.String(allow_none=True, **describe("Null while it waits in the project pool."))
     author = fields.String()
+    co_authors = fields.List(fields.String(), **describe("The authors of proposals merged into it."))
     photos = fields.List(PhotoUrl())
     grid = fields.String(allow_none=True)
     position = fields.Nested(Point, allow_none=True, **describe("In WGS 84."))
@@ -233,6 +234,7 @@ def get_proposal(code: str) -> dict[str, Any]:
         **row,
         "batch": page.cycle.code if page.proposal.number else None,
         "author": page.author,
+        "co_authors": page.list_co_authors(),
         "photos": [file.token for _id, file in photo_queries.list_photos(row["id"])],
     }
 

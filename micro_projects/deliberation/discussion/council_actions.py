@@ -165,6 +165,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     conditions = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in rows}}
     counts = comment_queries.arguments(ids)
+    merged = comment_queries.list_merged_proposals(ids)
     comments = comment_queries.list_latest_visible(ids, COMMENTS_SHOWN)
     cards = hookspecs.get_argument_cards(ids) if hookspecs.get_argument_cards.is_implemented() else {}
     on_card = {
@@ -190,6 +191,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
                 if clean_line(text) not in on_card.get(proposal.id, ())  # do not repeat the argument card
                 if not any(passage in clean_line(text) for passage in hidden.get(proposal.id, ()))
             ],
+            **({"merged_from": [part.code for part in merged[proposal.id]]} if merged[proposal.id] else {}),
             **authorship.build_author_facts(proposal),
             **build_title_facts(proposal),
             **_build_card_facts(cards.get(proposal.id)),

@@ -23,6 +23,7 @@ from micro_projects.deliberation.discussion.opinions import review_actions
 from micro_projects.deliberation.discussion.opinions.correctable import list_price_records
 from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
+from micro_projects.deliberation.discussion.site_visits.actions import cancel_visits_of_ended
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.kernel.actor import Actor
@@ -141,6 +142,7 @@ BINDINGS = (
     ),
     next_step_hookspecs.list_next_steps.bind("deliberation", next_steps.list_steps),
     cycle_hookspecs.collect_awaited_motions.bind(next_steps.list_awaited_motions),
+    proposal_hookspecs.proposals_transitioned.bind(cancel_visits_of_ended),
     hookspecs.minutes_finalized.bind(council_actions.post_d2),
     proposal_hookspecs.render_deliberation.bind(proposal_page_section.render_deliberation),
     proposal_hookspecs.collect_proposal_costs.bind(price),

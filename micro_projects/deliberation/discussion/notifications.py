@@ -9,7 +9,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 ASKED = N_("有居民就提案《%(title)s》向您提问，请在%(until)s前公开答复。")
 ANSWERED = N_("您对提案《%(title)s》的提问已有答复。")
@@ -39,16 +39,24 @@ COUNCIL = {
 }
 
 
-def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
-    """Send the notification `msgid` to `people`, linking to the proposal."""
+def send(
+    people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, *, url: str = ""
+) -> None:
+    """Send the notification `msgid` to `people`, linking to the event at `url` or else to the proposal."""
     message = build_message(msgid, title=proposal.title)
     inbox.send_notification(
         people,
         message,
-        f"/proposals/{proposal.code}",
+        url or f"/proposals/{proposal.code}",
         now,
         at_once=msgid in (MERGE_OFFERED, OPINION_LATE, LEGALITY_LATE),
+        about=proposal.code,
     )
+
+
+def build_question_url(proposal: Proposal, token: str) -> str:
+    """Return the address of a question and its answer."""
+    return f"/proposals/{proposal.code}/discussion#{token}"
 
 
 def send_about_question(
@@ -58,7 +66,7 @@ def send_about_question(
     facts = {"title": proposal.title, "until": question.due_at if msgid == ASKED else question.answer_by}
     used_facts = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
-    url = f"/questions/{question.token}/answer" if to_answer else f"/proposals/{proposal.code}/discussion"
+    url = f"/questions/{question.token}/answer" if to_answer else build_question_url(proposal, question.token)
     inbox.send_notification(
         people, build_message(msgid, **used_facts), url, now, at_once=msgid == ANSWER_LATE
     )
@@ -71,8 +79,10 @@ def visit(
     now: datetime,
     *,
     at_once: bool = False,
-    **facts: str | datetime,
+    token: str = "",
+    **facts: str | datetime | Sentence,
 ) -> None:
-    """Send the notification `msgid` about a site visit, linking to the proposal's visits page."""
+    """Send the notification `msgid` about a site visit, linking to its place on the proposal's visits page."""
     message = build_message(msgid, title=proposal.title, **facts)
-    inbox.send_notification(people, message, f"/proposals/{proposal.code}/visits", now, at_once=at_once)
+    url = f"/proposals/{proposal.code}/visits" + (f"#{token}" if token else "")
+    inbox.send_notification(people, message, url, now, at_once=at_once)

@@ -11,7 +11,7 @@ from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal,
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
 from micro_projects.db.expressions import inline_literal
-from micro_projects.db.query_cache import built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions.models import Opinion
@@ -30,6 +30,7 @@ from micro_projects.proposals.conditions.union_rows import Row
 from micro_projects.proposals.proposal.models import Proposal
 
 
+@unpacks_until("answer_due")
 class Summary(NamedTuple):
     """Counts of a proposal's comments and questions, and the token of any open merge offer."""
 
@@ -41,6 +42,8 @@ class Summary(NamedTuple):
     """Number of hidden comments and questions."""
     answer_due: datetime | None = None
     """Earliest deadline among the unanswered questions."""
+    is_joint: bool = False
+    """Whether other proposals were merged into it."""
 
 
 class Visits(NamedTuple):
@@ -93,7 +96,9 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
     ):
         row_type, _, kind = row.kind.partition("/")
         if row_type == "said":
-            summary = Summary(*(row.version, row.score, row.worst, row.note or None), row.amount, row.at)
+            summary = Summary(
+                *(row.version, row.score, row.worst, row.note or None), row.amount, row.at, bool(row.good)
+            )
         elif row_type == "opinion":
             assert row.at is not None
             price = Money(row.amount) if row.amount != union_rows.NONE else None
@@ -163,6 +168,7 @@ def _select_summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
             Proposal.id,
             literal("said"),
             version=comments,
+            good=exists().where(get_alias(Proposal, "part").merged_into_id == Proposal.id),
             score=questions,
             worst=unanswered,
             amount=union_rows.amount(hidden[0] + hidden[1]),

@@ -32,9 +32,9 @@ def render_deliberation(proposal: Proposal, actor: Actor | None, now: datetime) 
     if not proposal.is_public or proposal.state in _URGENT:
         return DeliberationSections()
     overview = page_queries.load_overview(proposal, now)
-    has_posts = bool(overview.said.comments or overview.said.questions)
+    has_posts = bool(overview.said.comments or overview.said.questions or overview.said.is_joint)
     context = display.build_discussion_context(
-        proposal, actor, display.COMMENTS_ON_PROPOSAL, has_posts=has_posts
+        proposal, actor, display.COMMENTS_ON_PROPOSAL, has_posts=has_posts, is_joint=overview.said.is_joint
     )
     price = overview.opinions.get("price")
     return DeliberationSections(

@@ -21,9 +21,10 @@ from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumPar
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal import endings
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.web.access import permit
@@ -221,21 +222,34 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
     _cancel_forum(by, forum, "cancel", reason, now)
 
 
+def cancel_forums_of_ended(proposals: Sequence[Proposal], act: str, by: Actor, now: datetime) -> None:
+    """Cancel the coming forums about proposals that have ended, and tell whoever called them."""
+    reasons = endings.find_ending_reasons(proposals)
+    for forum in queries.list_unopened(list(reasons)) if reasons else ():
+        assert forum.about_id is not None
+        reason = reasons[forum.about_id]
+        _cancel_forum(CLOCK_ACTOR, forum, "drop", reason, now)
+        # Only the caller can reach the guests, who have no inbox.
+        message = build_message(notifications.TELL_GUESTS, forum=forum.code, reason=build_message(reason))
+        inbox.send_notification([forum.called_by], message, url(forum), now, at_once=True)
+
+
 def _cancel_forum(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
     audit_trail.apply_transition(forum, rules.FORUM, act, by=by, at=now)
     is_upcoming = now < forum.starts_at
+    quoted = endings.quote_reason(reason)
     tell_participants(
-        forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=is_upcoming
+        forum, build_message(notifications.CANCELLED, reason=quoted, instead=True), now, at_once=is_upcoming
     )
     _notify_authors(
         forum,
-        build_message(notifications.YOURS_CANCELLED, reason=reason, instead=True),
+        build_message(notifications.YOURS_CANCELLED, reason=quoted, instead=True),
         now,
         at_once=is_upcoming,
     )
-    sentence = build_message(CANCELLED, forum=forum.code, reason=reason)
+    sentence = build_message(CANCELLED, forum=forum.code, reason=quoted)
     disclose_of(
         forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": mark_user_text(reason)}
     )

@@ -15,7 +15,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.places import queries as place_queries
-from micro_projects.deliberation.forums import draw_actions, next_steps, queries, rules
+from micro_projects.deliberation.forums import actions, draw_actions, next_steps, queries, rules
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
@@ -77,6 +77,7 @@ BINDINGS = (
     disclosure_hookspecs.select_lot_needed.bind(draw_actions.PURPOSE, is_draw_needed),
     inbox_hookspecs.describe_subjects.bind("forum", describe),
     audit_trail_hookspecs.find_interested_people.bind("forum", interested),
+    proposal_hookspecs.proposals_transitioned.bind(actions.cancel_forums_of_ended),
     proposal_hookspecs.find_completed_hearing.bind(queries.hearing_held),
     next_step_hookspecs.list_next_steps.bind("forums", next_steps.list_steps),
     disclosure_hookspecs.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.invite_drawn_residents),

@@ -100,6 +100,16 @@ def _select_upcoming(path: str) -> Select[Forum]:
     return query.where(below, Forum.state.in_(COMING)).order_by(Forum.starts_at)
 
 
+def list_unopened(proposal_ids: Sequence[int]) -> Sequence[Forum]:
+    """Return the forums still to be opened about these proposals, except proposals that were carried over."""
+    query: Select[Forum] = _join_subject(select(Forum)).where(
+        Forum.about_id.in_(proposal_ids),
+        Forum.state.in_(("called", "drawing")),
+        ~exists().where(Proposal.carried_from_id == Forum.about_id),
+    )
+    return db.session.scalars(query.order_by(Forum.id)).all()
+
+
 def about(subject_id: int) -> Sequence[Forum]:
     """Return the forums about a proposal, oldest first."""
     return db.session.scalars(*_select_about_subject(subject_id)).all()

@@ -22,6 +22,9 @@ FORUM = Machine(
         step("drawing", "cancel", "cancelled", RUN, "item 5"),
         step("called", "lapse", "cancelled", CLOCK, "item 5"),
         step("drawing", "lapse", "cancelled", CLOCK, "item 5"),
+        # The proposal that it is about has ended.
+        step("called", "drop", "cancelled", CLOCK, "item 5"),
+        step("drawing", "drop", "cancelled", CLOCK, "item 5"),
     ),
     finals=("answered", "cancelled"),
 )

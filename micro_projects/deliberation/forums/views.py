@@ -12,6 +12,7 @@ from micro_projects.deliberation.forums import actions, participation_actions, q
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
 from micro_projects.kernel.refusal import require
+from micro_projects.proposals.proposal.endings import translate_reason
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
@@ -139,7 +140,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         parts=queries.parts(forum_row.id),
         points=queries.points(forum_row.id),
         rows=rows,
-        cancelled_reason=details.cancelled_reason,
+        cancelled_reason=translate_reason(details.cancelled_reason),
         inside=len(confirmed),
         came=queries.count_attendees(rows),
         mine=own_participation,

@@ -224,6 +224,7 @@ LABELS = voting_labels.LABELS | {
     "member_tier": N_("签号类别"),
     "members": N_("应到成员数"),
     "met": N_("是否具备"),
+    "merged_from": N_("并入的提案（其讨论已计入）"),
     "method": N_("采购方式"),
     "milestone": N_("节点"),
     "milestones": N_("节点"),

@@ -22,6 +22,7 @@ from micro_projects.execution.procurement.models import Award, BidderTie, Procur
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.author_queries import is_part_of
 from micro_projects.proposals.proposal.models import Proposal
 
 PROPOSERS = ("author", "author_household", "committee")
@@ -45,14 +46,14 @@ def _select_for_project(project_id: int) -> Executable:
 
 def select_interests(project_ids: Sequence[int] | Select[int]) -> list[Select[*tuple[Any, ...]]]:
     """Return queries for (project id, one of `RECUSED`, person id)."""
-    columns = (Proposal.id, Proposal.author_id, Proposal.by_committee)
+    columns = (Proposal.id, Proposal.author_id, Proposal.by_committee, Proposal.carried_from_id)
     parts = (
         select(Project.id.label("project_id"), *columns)
         .join(Proposal, Proposal.id == Project.proposal_id)
         .where(Project.id.in_(project_ids))
         .cte(recursive=True)
     )
-    parts = parts.union(select(parts.c.project_id, *columns).where(Proposal.merged_into_id == parts.c.id))
+    parts = parts.union(select(parts.c.project_id, *columns).where(is_part_of(Proposal, parts)))
     authors = select(
         parts.c.project_id, case((parts.c.by_committee, "committee"), else_="author"), parts.c.author_id
     )

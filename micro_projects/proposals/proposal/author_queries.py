@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, select
+from sqlalchemy import CTE, ColumnElement, Select, select
 
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
@@ -13,12 +14,24 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def select_authors(proposal_id: Any) -> Select[int]:
-    """Build a subquery for the authors of a proposal and of all proposals merged into it."""
+    """Build a subquery for the authors of a proposal and of all proposals merged into it, in any batch."""
     part = get_alias(Proposal, "part")
-    parts = select(part.id, part.author_id)
+    parts = select(part.id, part.author_id, part.carried_from_id)
     merged = parts.where(part.id == proposal_id).cte(recursive=True)
-    merged = merged.union(parts.where(part.merged_into_id == merged.c.id))
+    merged = merged.union(parts.where(is_part_of(part, merged)))
     return select(merged.c.author_id)
+
+
+def is_part_of(part: type[Proposal], whole: CTE) -> ColumnElement[bool]:
+    """Build the step of a recursive query: `part` was merged into a row of `whole`, or carried over to it."""
+    return (part.merged_into_id == whole.c.id) | (part.id == whole.c.carried_from_id)
+
+
+def select_merged(proposal_ids: Sequence[int]) -> CTE:
+    """Build the rows (whole, id) that pair each proposal with itself and with every proposal merged into it."""
+    part = get_alias(Proposal, "part")
+    parts = select(part.id.label("whole"), part.id).where(part.id.in_(proposal_ids)).cte(recursive=True)
+    return parts.union(select(parts.c.whole, part.id).where(part.merged_into_id == parts.c.id))
 
 
 @built_once
@@ -34,7 +47,8 @@ def select_written(person_id: int | None) -> Select[int]:
     person = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
     authored = parts.where(part.author_id.in_(select_households(person).union(person))).cte(recursive=True)
-    authored = authored.union(parts.where(part.id == authored.c.merged_into_id))
+    continues = (part.id == authored.c.merged_into_id) | (part.carried_from_id == authored.c.id)
+    authored = authored.union(parts.where(continues))
     return select(authored.c.id)
 
 

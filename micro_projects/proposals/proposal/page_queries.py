@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any, NamedTuple, cast
 
 from sqlalchemy import (
+    CTE,
     ColumnElement,
     CompoundSelect,
     Executable,
@@ -29,6 +30,7 @@ from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.extensions.queries import unaccounted
 from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -53,6 +55,7 @@ from micro_projects.proposals.proposal import (
     seconding_queries,
 )
 from micro_projects.proposals.proposal.author_queries import (
+    is_part_of,
     select_housemates,
     select_written,
 )
@@ -103,16 +106,19 @@ def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
 
 def _build_author_query(ids: Sequence[int]) -> Select[int, int]:
     """Build a recursive query for (proposal id, author id), including merged proposals."""
-    roots = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
-    parts = roots.cte("parts", recursive=True)
-    merged = select(parts.c.whole, Proposal.id, Proposal.author_id).where(
-        Proposal.merged_into_id == parts.c.id
-    )
-    parts = parts.union(merged)
+    parts = _select_parts(ids)
     return select(parts.c.whole, parts.c.author_id)
 
 
 _select_authors = built_once(_build_author_query)
+
+
+def _select_parts(ids: Sequence[int]) -> CTE:
+    """Build the rows that pair each proposal (`whole`) with itself and with those that it continues."""
+    columns = (Proposal.id, Proposal.author_id, Proposal.carried_from_id)
+    roots = select(Proposal.id.label("whole"), *columns).where(Proposal.id.in_(ids))
+    parts = roots.cte("parts", recursive=True)
+    return parts.union(select(parts.c.whole, *columns).where(is_part_of(Proposal, parts)))
 
 
 def find_interested_ids(proposals: Iterable[Proposal]) -> dict[int, set[int | None]]:
@@ -219,8 +225,7 @@ def listing(
     if kind:
         query = query.where(Proposal.kind == kind)
     if words:
-        in_title = Proposal.title.icontains(words, autoescape=True)
-        query = query.where(or_(in_title, SubjectRow.code == words.upper()))
+        query = query.where(match_words(words, Proposal.title, SubjectRow.code))
     return [ProposalListRow(*row) for row in db.session.execute(query, params)]
 
 
@@ -288,6 +293,23 @@ class ProposalPage(NamedTuple):
     disowned_seconds: int = 0
     voting_starts: datetime | None = None
     """The earliest day of its batch's vote under the standard procedure."""
+    has_parts: bool = False
+    """Whether it continues other proposals, by a merge or from an earlier batch."""
+
+    def list_co_authors(self) -> list[str]:
+        """Return the public names of its other authors."""
+        if not self.has_parts:
+            return []
+        parts = _select_parts([self.proposal.id])
+        query = (
+            select(Proposal.author_id, authorship.PUBLIC_NAME)
+            .join(parts, parts.c.id == Proposal.id)
+            .join(Person, Person.id == Proposal.author_id)
+            .order_by(Proposal.id)
+        )
+        others = dict.fromkeys((person_id, name) for person_id, name in db.session.execute(query))
+        others.pop((self.proposal.author_id, self.author), None)
+        return [name for _, name in others]
 
     def find_assisted_second(self, person_id: int) -> Second | None:
         """Return the viewer's second, if a worker entered it."""
@@ -327,6 +349,7 @@ def _select_proposal_page(
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
     voting = aliased(Phase)
     voting_starts = select(voting.starts_at).where(voting.cycle_id == Cycle.id, voting.name == "voting")
+    part = aliased(Proposal)
     later = aliased(Proposal)
     later_subject = aliased(SubjectRow)
     continued = (
@@ -371,6 +394,7 @@ def _select_proposal_page(
             seconding_queries.select_assisted_count(disowned=False),
             seconding_queries.select_assisted_count(disowned=True),
             voting_starts.correlate(Cycle).scalar_subquery(),
+            Proposal.carried_from_id.is_not(None) | exists().where(part.merged_into_id == Proposal.id),
         )
         .join(subject, subject.id == Proposal.id)
         .join(Cycle, Cycle.id == subject.cycle_id)

@@ -15,6 +15,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import deferrals, disclosure_actions, queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.web import slips
 from micro_projects.web.i18n.messages import build_message
 
@@ -44,7 +45,8 @@ def announce_change(by: Actor, subject: IsSubject, author_id: int | None, cost: 
     message = build_message(CHANGED, code=subject.code, cost=cost, limit=limit)
     slips.warn(message)
     audit_trail.write_audit_entry(by, "procedure.change", subject.ref, now, cost=cost.fen)
-    send_notification([author_id] if author_id else [], message, f"/{subject.ref.kind}s/{subject.code}", now)
+    co_author_ids = authors(subject.id) if isinstance(subject, Proposal) else set()
+    send_notification([author_id, *co_author_ids], message, f"/{subject.ref.kind}s/{subject.code}", now)
     disclose_about(
         subject, "procedure.changed", message, at=now, facts={"cost": cost.fen, "limit": limit.fen}
     )

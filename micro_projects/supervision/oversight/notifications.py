@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.community.inbox.queries import followers
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.queries import seconders
 
 IN_LOT = N_("项目%(code)s“%(title)s”将抽签产生监督员。您的签号是%(lot_code)s，结果公布后可自行核对。")
@@ -29,4 +30,4 @@ CLOSED = N_("发现事项%(finding)s已经了结。")
 
 def list_initial_followers(proposal_id: int, author_id: int) -> set[int]:
     """Return the ids of a proposal's author, supporters and followers, who become the project's followers."""
-    return {author_id, *seconders(proposal_id), *followers(proposal_id)}
+    return {author_id, *authors(proposal_id), *seconders(proposal_id), *followers(proposal_id)}

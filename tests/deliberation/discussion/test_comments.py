@@ -206,7 +206,7 @@ def test_commenting_works_over_http(story: Story, client: Client) -> None:
     assert client.get(f"{here}/discussion?stance=against").text.count("三层太多") == 0
     assert "暂无此类评论" in client.get(f"{here}/discussion?stance=against").text
     below = token_of(db.session.scalars(sa.select(Comment).where(Comment.parent_id.is_not(None))).one())
-    assert client.get(f"{here}/discussion/{below}").status_code == 404
+    assert client.get(f"{here}/discussion/{below}").location.endswith(f"#{below}")
     assert client.post(f"{here}/discussion/{below}/replies", data={"text": "再说"}).status_code == 404
     assert client.get(f"{here}/discussion/nothing").status_code == 404
 

@@ -180,7 +180,12 @@ def _describe_closing(record: Record) -> list[Sentence]:
     if session_state.items:
         carried = sum(choice_of(motion) == "carry" for _, motion, _ in decided)
         sentences.append(build_message(sentence_templates.DECIDED, decided=len(decided), carried=carried))
-    postponed = [str(item.number) for item in session_state.items if item.state == "put_off"]
+    postponed = [
+        str(item.number)
+        for item in session_state.items
+        if item.state == "put_off"
+        and record.postponed_states.get(item.number) not in sentence_templates.ENDED
+    ]
     if postponed:
         sentences.append(build_message(sentence_templates.NEXT_TIME, items=as_name_list(postponed)))
     closing_checks = [check for check in record.checks if check.occasion == "closing"]

@@ -44,6 +44,8 @@ ENDED = {
     "withdrawn": N_("提案已经撤回，本项不再表决。"),
     "merged": N_("提案已经并入别的提案，本项不再表决。"),
     "lapsed": N_("提案已经到期终止，本项不再表决。"),
+    **dict.fromkeys(("not_advanced", "refused_finally"), N_("提案未获通过，本项不再表决。")),
+    "referred": N_("提案已经转为诉求办理，本项不再表决。"),
 }
 """Why an item does not return, by the state of its proposal."""
 OVERTAKEN = N_(

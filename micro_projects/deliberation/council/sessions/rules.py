@@ -93,7 +93,7 @@ ITEM_STATES = {
     "waiting": N_("未开始"),
     "open": N_("审议中"),
     "decided": N_("已议决"),
-    "put_off": N_("留待下次会议"),
+    "put_off": N_("本次未议决"),
 }
 MOTION_STATES = {
     "moved": N_("等待附议"),

@@ -31,6 +31,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal.author_queries import select_merged
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.proposals.step_queries import is_objected
 from micro_projects.web.formatting import ZONE
@@ -165,9 +166,7 @@ def _select_open_proposals(cycle_ids: Sequence[int], now: datetime) -> Select[*t
 
 def has_comments(proposal_ids: Sequence[int]) -> bool:
     """Return whether these proposals, or any merged into them, have a comment or question, hidden or not."""
-    discussed = select(Proposal.id).where(Proposal.id.in_(proposal_ids)).cte(recursive=True)
-    discussed = discussed.union(select(Proposal.id).where(Proposal.merged_into_id == discussed.c.id))
-    ids = select(discussed.c.id)
+    ids = select(select_merged(proposal_ids).c.id)
     commented = exists().where(Comment.proposal_id.in_(ids))
     asked = exists().where(Question.proposal_id.in_(ids))
     return bool(db.session.scalar(select(commented | asked)))

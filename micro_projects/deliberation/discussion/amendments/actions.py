@@ -114,9 +114,8 @@ def offer_merge(
         others=[proposal.id for proposal in others],
     )
     for proposal in others:
-        notifications.send(
-            {proposal.author_id} - {survivor.author_id}, notifications.MERGE_OFFERED, proposal, now
-        )
+        if proposal.author_id != survivor.author_id:
+            _notify_author(offer, notifications.MERGE_OFFERED, proposal, now)
     proposal_notifications.pass_on(
         [proposal for proposal in others if proposal.id not in own_ids], notifications.TELL_OF_MERGE, now
     )
@@ -148,7 +147,7 @@ def suggest_merge(by: Actor, survivor: Proposal, duplicates: Sequence[Proposal],
         by, "proposal.offer_merge", survivor.ref, now, others=[proposal.id for proposal in duplicates]
     )
     for proposal in parts:
-        notifications.send([proposal.author_id], notifications.MERGE_OFFERED, proposal, now)
+        _notify_author(offer, notifications.MERGE_OFFERED, proposal, now)
     proposal_notifications.pass_on(parts, notifications.TELL_OF_MERGE, now)
     return offer
 
@@ -228,7 +227,7 @@ def answer_merge(
         offer.closed_at = now
         hold_if_required("merge_refusal", offer.id, proposal.place_id, now)
         for _, involved, _ in parts:
-            notifications.send([involved.author_id], notifications.NOT_MERGED, involved, now)
+            _notify_author(offer, notifications.NOT_MERGED, involved, now)
     elif decided:
         _merge_proposals(by, offer, now)
 
@@ -303,7 +302,11 @@ def _close_offer(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     parts = queries.merge_parts(offer.id)
     audit_trail.write_audit_entry(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
     for _, proposal, _ in parts:
-        notifications.send([proposal.author_id], notifications.MERGE_ENDED, proposal, now)
+        _notify_author(offer, notifications.MERGE_ENDED, proposal, now)
+
+
+def _notify_author(offer: Merge, msgid: str, proposal: Proposal, now: datetime) -> None:
+    notifications.send([proposal.author_id], msgid, proposal, now, url=f"/merges/{offer.token}")
 
 
 def words_of(offer: Merge) -> Text:

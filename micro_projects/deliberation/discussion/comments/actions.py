@@ -26,6 +26,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.web.access import permit
 
 
@@ -39,16 +40,14 @@ def comment(
     entry: RollEntry | None = None,
     photo: StoredUpload | None = None,
 ) -> Comment:
-    """Post and return a comment on a proposal, and notify the proposal's author.
+    """Post and return a comment on a proposal, and notify the proposal's authors.
 
     A community worker passes a resident's roll `entry` to post on their behalf.
     """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in comment_rules.STANCES, rules.UNKNOWN_CHOICE)
-    row = _store_comment(by, proposal, stance, parent_id=None, text=words, now=now, entry=entry)
+    row = _store_comment(by, proposal, stance, parent=None, text=words, now=now, entry=entry)
     attach_photo(by, proposal, "comment", row.id, photo, now)
-    if row.author_id != proposal.author_id:
-        notifications.send([proposal.author_id], notifications.COMMENTED, proposal, now)
     return row
 
 
@@ -69,10 +68,7 @@ def reply(
     require(parent.proposal_id == proposal.id, comment_rules.NO_COMMENT)
     require(parent.parent_id is None, comment_rules.ONE_LEVEL)
     require(not queries.is_hidden(parent.id), comment_rules.COMMENT_HIDDEN)
-    row = _store_comment(by, proposal, stance="", parent_id=parent.id, text=words, now=now, entry=entry)
-    if row.author_id != parent.author_id:
-        notifications.send([parent.author_id], notifications.REPLIED, proposal, now)
-    return row
+    return _store_comment(by, proposal, stance="", parent=parent, text=words, now=now, entry=entry)
 
 
 def revise(
@@ -105,12 +101,12 @@ def _store_comment(
     by: Actor,
     proposal: Proposal,
     stance: str,
-    parent_id: int | None,
+    parent: Comment | None,
     text: str,
     now: datetime,
     entry: RollEntry | None,
 ) -> Comment:
-    """Store and return a comment or reply; raises `Refused` if discussion is closed or the posting limit is
+    """Store, announce and return a comment or reply; raises `Refused` if discussion is closed or the posting limit is
     reached.
     """
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
@@ -123,7 +119,7 @@ def _store_comment(
     row = Comment(
         proposal_id=proposal.id,
         author_id=author_id,
-        parent_id=parent_id,
+        parent_id=parent.id if parent else None,
         version=proposal.version,
         stance=stance,
         by_staff=by.id != author_id,
@@ -132,9 +128,13 @@ def _store_comment(
     db.session.add(row)
     db.session.flush()
     _store_text_edition(row, 1, text, False, now)
-    moderation_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
-    notify_if_assisted(by, author_id, proposal.title, f"/proposals/{proposal.code}/discussion", now)
-    facts = {"comment": row.id} | ({"reply_to": parent_id} if parent_id is not None else {})
+    token = moderation_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
+    url = f"/proposals/{proposal.code}/discussion/{token}"
+    notify_if_assisted(by, author_id, proposal.title, url, now)
+    recipients = {parent.author_id} if parent else authors(proposal.id)
+    msgid = notifications.REPLIED if parent else notifications.COMMENTED
+    notifications.send(recipients - {author_id}, msgid, proposal, now, url=url)
+    facts = {"comment": row.id} | ({"reply_to": parent.id} if parent else {})
     audit_trail.write_audit_entry(
         by, "deliberation.comment", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), **facts
     )

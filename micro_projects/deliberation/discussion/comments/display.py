@@ -38,7 +38,12 @@ COMMENTS_ON_PROPOSAL = 10
 
 
 def build_discussion_context(
-    proposal: Proposal, actor: Actor | None, page_size: int = paging.SIZE, *, has_posts: bool = True
+    proposal: Proposal,
+    actor: Actor | None,
+    page_size: int = paging.SIZE,
+    *,
+    has_posts: bool = True,
+    is_joint: bool = False,
 ) -> dict[str, Any]:
     """Load the questions and the requested page of comments. Without `has_posts`, no query is needed."""
     viewer_id = actor.person_id if actor else None
@@ -51,11 +56,17 @@ def build_discussion_context(
         threads = queries.threads(proposal.id, paging.after_id(), page_size + 1, viewer_id, stance)
         questions = question_queries.of_proposal(proposal.id, viewer_id, question_queries.MOST + 1)
         stance_counts = queries.count_stances(proposal.id)
+    merged_discussions = queries.list_merged_discussions(proposal.id) if is_joint else []
+    for _, counts in merged_discussions:
+        for code in comment_rules.STANCES:
+            if count := counts.get(code or NO_STANCE):
+                stance_counts[code] = stance_counts.get(code, 0) + count
     question_ids = [row.question.id for row in questions]
     return build_posting_context(proposal, actor, threads) | {
         "photos": load_photos(threads, question_ids) if has_posts else {},
         "comments": paging.page(threads, lambda row: row.comment.id, page_size),
         "stance_counts": stance_counts,
+        "merged_discussions": merged_discussions,
         "stance_filter": stance_filter if stance is not None else None,
         "replies_shown": queries.REPLIES_SHOWN,
         "build_reply_form": _build_reply_form,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -19,6 +20,8 @@ from micro_projects.deliberation.moderation.rules import ContributionText, Hidde
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal.author_queries import select_merged
+from micro_projects.proposals.proposal.models import Proposal
 
 REPLIES_SHOWN = 10
 """Replies shown per thread in the list. The thread's own page shows all of them."""
@@ -111,6 +114,16 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Disp
     )
     replies = [(row[0], row[1]) for row in db.session.execute(query.limit(limit))]
     return _assemble_threads([(comment, name, len(replies))], replies, viewer)[0]
+
+
+def locate_reply(reply: Comment, page_size: int) -> tuple[str, int | None]:
+    """Return the token of a reply's thread, and the cursor of the page that shows the reply."""
+    assert reply.parent_id is not None
+    earlier = select(Comment.id).where(Comment.parent_id == reply.parent_id, Comment.id < reply.id)
+    ids = db.session.scalars(earlier.order_by(Comment.id)).all()
+    skipped = len(ids) - len(ids) % page_size
+    statuses = moderation_queries.load_moderation_status({"comment": [reply.parent_id]})
+    return statuses["comment", reply.parent_id].token, ids[skipped - 1] if skipped else None
 
 
 def _load_first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
@@ -250,8 +263,34 @@ def _select_newest_edition_number() -> Any:
 def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     """Count each proposal's comments by stance, replies, questions and unanswered questions, keyed by proposal id.
 
-    Hidden contributions are counted only under ``hidden``. Runs two queries.
+    Those on proposals merged into it are included. Hidden contributions are counted only under ``hidden``.
     """
+    parts = db.session.execute(select(select_merged(ids))).all()
+    part_counts = _count_posts([part.id for part in parts])
+    totals: dict[int, Counter[str]] = {proposal_id: Counter() for proposal_id in ids}
+    for part in parts:
+        totals[part.whole].update(part_counts[part.id])
+    return {proposal_id: dict(total) for proposal_id, total in totals.items()}
+
+
+def list_merged_discussions(proposal_id: int) -> list[tuple[Proposal, dict[str, int]]]:
+    """Return the proposals merged into this one, each with the counts of its own posts."""
+    merged = list_merged_proposals([proposal_id])[proposal_id]
+    counts = _count_posts([proposal.id for proposal in merged])
+    return [(proposal, counts[proposal.id]) for proposal in merged]
+
+
+def list_merged_proposals(ids: Sequence[int]) -> dict[int, list[Proposal]]:
+    """Return, by proposal id, the proposals merged into it."""
+    parts = select_merged(ids)
+    query = select(parts.c.whole, Proposal).join(Proposal, Proposal.id == parts.c.id)
+    merged: dict[int, list[Proposal]] = {proposal_id: [] for proposal_id in ids}
+    for whole_id, part in db.session.execute(query.where(parts.c.id != parts.c.whole).order_by(Proposal.id)):
+        merged[whole_id].append(part)
+    return merged
+
+
+def _count_posts(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     counts: dict[int, dict[str, int]] = {id_: {} for id_ in ids}
     is_hidden_post = Comment.id.in_(moderation_queries.hidden_ids("comment"))
     is_reply = Comment.parent_id.is_not(None)

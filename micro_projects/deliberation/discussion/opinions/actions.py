@@ -208,7 +208,8 @@ def _store_opinion(by: Actor, proposal: Proposal, opinion_input: OpinionInput, n
     db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in file_ids)
     db.session.flush()
     if not row.favourable or (row.price is not None and row.price > proposal.estimate):
-        notifications.send([proposal.author_id], notifications.OPINION, proposal, now)
+        url = f"/proposals/{proposal.code}/opinion"
+        notifications.send([proposal.author_id], notifications.OPINION, proposal, now, url=url)
     return row
 
 

@@ -82,7 +82,6 @@ def ask(
         question_rules.NO_COMMITTEE_MEMBER,
     )
     author_id = get_author_id(by, proposal, entry)
-    notify_if_assisted(by, author_id, proposal.title, f"/proposals/{proposal.code}/discussion", now)
     require(to_role != question_rules.AUTHOR or author_id != proposal.author_id, question_rules.OWN_PROPOSAL)
     ruleset = cycle.pack
     if entry is None:  # questions at the service counter are not rate-limited
@@ -99,6 +98,9 @@ def ask(
     db.session.add(row)
     db.session.flush()
     moderation_actions.register_contribution("question", row.id, author_id, proposal.place_id, now)
+    notify_if_assisted(
+        by, author_id, proposal.title, notifications.build_question_url(proposal, row.token), now
+    )
     attach_photo(by, proposal, "question", row.id, photo, now)
     audit_trail.write_audit_entry(
         by, "deliberation.ask", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), to=to_role

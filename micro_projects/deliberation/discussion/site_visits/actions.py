@@ -35,7 +35,9 @@ from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line
+from micro_projects.proposals.proposal import endings
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -86,10 +88,10 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     db.session.add(visit)
     db.session.flush()
     audit_trail.write_audit_entry(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
-    if by.person_id != proposal.author_id:
-        notifications.visit(
-            [proposal.author_id], notifications.VISIT_PLANNED, proposal, now, at=visit.starts_at
-        )
+    recipients = authors(proposal.id) - {by.id}
+    notifications.visit(
+        recipients, notifications.VISIT_PLANNED, proposal, now, token=visit.token, at=visit.starts_at
+    )
     return visit
 
 
@@ -130,13 +132,32 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     permit(by, "deliberation.cancel_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), site_visit_rules.NOT_PLANNER)
     _require_open(visit)
-    reason = clean_contribution(reason, site_visit_rules.LONGEST)
-    db.session.add(VisitCancelled(visit_id=visit.id, by_id=by.id, at=now, reason=reason))
+    _cancel_visit(by, visit, proposal, clean_contribution(reason, site_visit_rules.LONGEST), now)
+
+
+def cancel_visits_of_ended(proposals: Sequence[Proposal], act: str, by: Actor, now: datetime) -> None:
+    """Cancel the coming visits of proposals that have ended. One that took place is still to be reported."""
+    reasons = endings.find_ending_reasons(proposals)
+    for visit, proposal in queries.list_coming_visits(list(reasons), now) if reasons else ():
+        _cancel_visit(by, visit, proposal, reasons[proposal.id], now)
+
+
+def _cancel_visit(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: datetime) -> None:
+    # The row needs a person. When the scheduler ends a proposal, only the audit entry shows that.
+    db.session.add(
+        VisitCancelled(visit_id=visit.id, by_id=by.person_id or visit.by_id, at=now, reason=reason)
+    )
     db.session.flush()
     audit_trail.write_audit_entry(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
-    recipients = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
+    recipients = {*queries.coming(visit.id), *authors(proposal.id), visit.by_id} - {by.person_id}
     notifications.visit(
-        recipients, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
+        recipients,
+        notifications.VISIT_CANCELLED,
+        proposal,
+        now,
+        at_once=now < visit.starts_at,
+        token=visit.token,
+        reason=endings.quote_reason(reason),
     )
 
 
@@ -173,8 +194,10 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     audit_trail.write_audit_entry(
         by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present)
     )
-    recipients = set(signed_up) | {proposal.author_id}
-    notifications.visit(recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
+    recipients = set(signed_up) | authors(proposal.id)
+    notifications.visit(
+        recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now, token=visit.token
+    )
     _disclose_report(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
 
 

@@ -150,6 +150,13 @@ def visit(token: str) -> tuple[SiteVisit, Proposal]:
     return row[0], row[1]
 
 
+def list_coming_visits(proposal_ids: Sequence[int], now: datetime) -> list[tuple[SiteVisit, Proposal]]:
+    """Return these proposals' visits that have neither started nor been cancelled."""
+    query = select(SiteVisit, Proposal).join(Proposal, Proposal.id == SiteVisit.proposal_id)
+    query = query.where(SiteVisit.proposal_id.in_(proposal_ids), SiteVisit.starts_at > now, _is_open())
+    return [(row[0], row[1]) for row in db.session.execute(query.order_by(SiteVisit.id))]
+
+
 def outcome(visit_id: int) -> tuple[bool, bool]:
     """Return (is reported, is cancelled) for a site visit."""
     return db.session.get(VisitReport, visit_id) is not None, db.session.get(

@@ -24,6 +24,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
+from micro_projects.proposals.proposal.endings import translate_reason
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web import paging
@@ -58,6 +59,7 @@ def visits(code: str) -> str:
         page=paging.page(rows, lambda row: row.plan.id),
         at=now(),
         states=site_visit_rules.STATES,
+        translate_reason=translate_reason,
         planner=planner,
         may_plan=planner and rules.may_speak(proposal.state),
         listed=actor is not None and actor.roll_entry(proposal.place_id) is not None,

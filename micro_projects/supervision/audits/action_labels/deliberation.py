@@ -52,6 +52,7 @@ WORDS = {
     "forum.call": N_("发出协商会通知"),
     "forum.cancel": N_("协商会取消"),
     "forum.check_in": N_("协商会签到"),
+    "forum.drop": N_("协商会随提案终止而取消"),
     "forum.hold": N_("协商会结束"),
     "forum.lapse": N_("协商会未如期举行"),
     "forum.note": N_("记录协商会意见"),
