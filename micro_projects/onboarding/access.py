@@ -1,5 +1,6 @@
 """Permissions for setup: initially anyone with the code printed in the terminal, later administrators."""
 
+from micro_projects.community.people.appointments.rules import CONFIRMERS as OFFICES
 from micro_projects.onboarding.handover.rules import CONFIRMERS, RECORDERS
 from micro_projects.web.access import ANYONE, SIGNED_IN, role
 
@@ -11,4 +12,6 @@ ACTS = {
     "council.confirm_handover": role(*CONFIRMERS),
     "council.return_handover": role(*RECORDERS, *CONFIRMERS),
     "council.hand_over": SIGNED_IN,  # the outgoing council can still issue slips
+    "people.report_death": role(*OFFICES),
+    "people.confirm_death": role(*OFFICES),
 }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from base64 import b64encode
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from datetime import date, datetime
 
 from argon2 import PasswordHasher
@@ -12,9 +12,18 @@ from argon2.exceptions import InvalidHashError, VerifyMismatchError
 from sqlalchemy import delete, select
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people import hookspecs, office_queries, queries, rules, term_queries
+from micro_projects.community.people import (
+    hookspecs,
+    office_queries,
+    queries,
+    role_conflict_queries,
+    rules,
+    term_queries,
+)
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import helped_by
+from micro_projects.community.people.deaths.queries import load_deceased
+from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.community.people.leave import rules as leave_rules
 from micro_projects.community.people.models import (
     Account,
@@ -25,13 +34,14 @@ from micro_projects.community.people.models import (
     RollEntry,
     SignInAttempt,
 )
+from micro_projects.community.people.role_conflicts import SUPERVISES_ITSELF
 from micro_projects.community.people.roll.blind_index_rules import part_of
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.text import is_masked, public_name
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -264,13 +274,22 @@ def give_role(
 def require_grantable(
     by: Actor, place: Place, person_id: int, role: str, from_on: date, until_on: date | None
 ) -> None:
-    """Raise `Refused` for an invalid role or term, if it is already held, or if `by` may not grant it."""
+    """Raise `Refused` for an invalid role or term, if the person cannot take it, or if `by` may not grant it."""
     permit(by, "people.give_role", place.id, place.path)
     require(person_id != by.id or by.holds_own(frozenset({"admin"}), place.path), leave_rules.NOT_ONESELF)
     require(role in rules.ROLES, rules.UNKNOWN_ROLE)
     require(role not in rules.BY_SEATS, rules.THROUGH_SEATS)
     require(term_queries.open_holding(person_id, role, place.id, from_on) is None, rules.HOLDS_ALREADY)
     require(until_on is None or until_on >= from_on, rules.WRONG_TERM)
+    require_living([person_id])
+    barring = role_conflict_queries.list_barring_terms(person_id, role, place.path, from_on, until_on)
+    require(not barring, SUPERVISES_ITSELF)
+
+
+def require_living(person_ids: Collection[int]) -> None:
+    """Raise `Refused` if the death of one of these people has been confirmed."""
+    if deceased := load_deceased(person_ids):
+        raise Refused(DECEASED, name=deceased[min(deceased)])
 
 
 def add_role_holding(

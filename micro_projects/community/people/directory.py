@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, exists, select, union
 
 from micro_projects.community.people import queries
+from micro_projects.community.people.deaths.queries import is_deceased
 from micro_projects.community.people.encrypted_field_queries import sealed_fields
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.matching import bare
@@ -68,13 +69,13 @@ def list_choices(place: Place) -> list[KnownPerson]:
     is_listed = Person.id.in_(_select_holders([place.path]))
     if not place.needs_id_number and queries.roll_size(place.id) <= _LONGEST_ROLL:
         is_listed = Person.id.in_(union(_select_holders([place.path]), _select_residents(place)))
-    return _load_matching(is_listed, Account.closed_at.is_(None))
+    return _load_matching(is_listed, _is_active())
 
 
 def list_unlisted_holders(place: Place) -> list[KnownPerson]:
     """Return the people on no roll who were ever in office in or above an area."""
     holders = _select_holders(queries.list_ancestor_paths(place.path))
-    return _load_matching(Person.id.in_(holders), RollEntry.id.is_(None), Account.closed_at.is_(None))
+    return _load_matching(Person.id.in_(holders), RollEntry.id.is_(None), _is_active())
 
 
 def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> list[KnownPerson]:
@@ -86,7 +87,7 @@ def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> lis
     residents = ever_listed if with_former else _select_residents(place)
     local = union(_select_holders(queries.list_ancestor_paths(place.path)), residents)
     people = _load_matching(
-        Person.id.in_(local), Person.public_name.in_({name, public_name(name)}), Account.closed_at.is_(None)
+        Person.id.in_(local), Person.public_name.in_({name, public_name(name)}), _is_active()
     )
     return [person for person in people if bare(person.name) == bare(name)]
 
@@ -155,6 +156,10 @@ def list_role_accounts(role: str, now: datetime, *conditions: ColumnElement[bool
     return _load_matching(
         Person.id.in_(holders), Account.login.is_not(None), Account.closed_at.is_(None), *conditions
     )
+
+
+def _is_active() -> ColumnElement[bool]:
+    return Account.closed_at.is_(None) & ~is_deceased(Person.id)
 
 
 def _select_holders(paths: Sequence[str]) -> Select[int]:

@@ -44,6 +44,18 @@ KINDS = (
         "people.end_role",
     ),
     DisclosureKind(
+        "people.death_confirmed",
+        N_("任职人员去世"),
+        N_("任职人员去世经确认后，公开其姓名、登记人和确认人。"),
+        "people.confirm_death",
+    ),
+    DisclosureKind(
+        "people.death_reversed",
+        N_("撤销去世登记"),
+        N_("去世登记有误并经确认撤销后，公开其姓名、申请人和确认人。"),
+        "people.confirm_death",
+    ),
+    DisclosureKind(
         "people.password_reset",
         N_("重设密码"),
         N_("管理员重设任职人员的登录密码时，公开其姓名和岗位；此人数日内不得经手付款。"),

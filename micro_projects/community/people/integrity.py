@@ -73,7 +73,14 @@ def check_transition_roles() -> Iterator[Finding]:
     terms = _load_terms()
     causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
     corrections = select(AuditEntry.person_id, AuditEntry.at).where(
-        AuditEntry.act.in_(("correction.confirm", "session.decide_dispute", "council.confirm_handover"))
+        AuditEntry.act.in_(
+            (
+                "correction.confirm",
+                "session.decide_dispute",
+                "council.confirm_handover",
+                "people.reverse_death",
+            )
+        )
     )
     causes |= {(person, at) for person, at in db.session.execute(corrections) if person}
     roles_by_step = {

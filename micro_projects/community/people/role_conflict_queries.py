@@ -3,14 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from flask_babel import gettext as _
 from sqlalchemy import or_, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.people.independence import overlap
 from micro_projects.community.people.models import Person, RoleHolding
-from micro_projects.community.people.role_conflicts import WARNING, Assignment, Conflict, find_conflicts
+from micro_projects.community.people.role_conflicts import (
+    BARRED_BY_LAW,
+    WARNING,
+    Assignment,
+    Conflict,
+    find_conflicts,
+)
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
@@ -45,6 +52,25 @@ def list_conflicts(paths: Sequence[str]) -> list[Conflict]:
         .order_by(RoleHolding.id)
     )
     return find_conflicts(Assignment(*row) for row in db.session.execute(query))
+
+
+def list_barring_terms(
+    person_id: int, role: str, path: str, from_on: date, until_on: date | None
+) -> list[RoleHolding]:
+    """Return a person's terms that by law rule out `role` in the area at `path` for this period."""
+    if role not in BARRED_BY_LAW:
+        return []
+    query = (
+        select(RoleHolding, Place.path)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.person_id == person_id, RoleHolding.role == BARRED_BY_LAW[role])
+    )
+    return [
+        term
+        for term, term_path in db.session.execute(query)
+        if overlap(term_path, path)
+        and max(term.from_on, from_on) < min(term.until_on or date.max, until_on or date.max)
+    ]
 
 
 def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:

@@ -1,6 +1,7 @@
 """Separation of duties: which roles one person should not hold together. Pure.
 
 A small office may have no alternative, so a combination is warned about and reported to auditors, not refused.
+The exception is the one that the law forbids: see `BARRED_BY_LAW`.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from itertools import combinations
 from typing import NamedTuple
 
 from micro_projects.community.people.independence import HANDLES, overlap
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, Refusal
 
 _INCOMPATIBLE = {
     "auditor": HANDLES,
@@ -24,6 +25,14 @@ _INCOMPATIBLE = {
 }
 PAIRS = frozenset(frozenset({role, other}) for role, others in _INCOMPATIBLE.items() for other in others)
 WARNING = N_("%(name)s同时担任“%(first)s”和“%(second)s”。两个角色应相互制约，建议由不同人员担任。")
+BARRED_BY_LAW = {"affairs": "committee", "committee": "affairs"}
+"""Article 36 of the Urban Residents' Committee Organisation Law. Pages refuse it; imports only warn."""
+SUPERVISES_ITSELF = Refusal(
+    "supervises_itself",
+    N_("居委会成员及其近亲属不得担任居务监督委员会成员。"),
+    N_("请另选他人，或先结束此人原职务的任期。"),
+    422,
+)
 
 
 class Assignment(NamedTuple):

@@ -23,6 +23,7 @@ from micro_projects.community.people.invitations import actions as invitation_ac
 from micro_projects.community.people.matching import may_be_one_name
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
+from micro_projects.community.people.role_conflicts import SUPERVISES_ITSELF
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -113,6 +114,7 @@ def _render_roles_page(place: Place, **forms: Any) -> str:
         extra=forms.get("extra", {}),
         can_send=activation_queries.open_channels(),
         without_account=len(activation_queries.own_officials(get_actor(), place.path, now())),
+        supervisor_rule=SUPERVISES_ITSELF.why,
         resettable_tokens=resettable_tokens,
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **page_forms,

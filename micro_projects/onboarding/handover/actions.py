@@ -14,6 +14,8 @@ from micro_projects.community.people import term_queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation import revocation
+from micro_projects.community.people.deaths.queries import load_deceased
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.roll import households
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.places.models import Place
@@ -163,22 +165,32 @@ def pass_awaited_duties(person_id: int, now: datetime) -> None:
 
 
 def _pass_duties(handover: Handover, now: datetime) -> None:
+    """Start each ready successor's term. The first in a duty relieves those who were not named for it."""
     place = db.session.get_one(Place, handover.place_id)
     people = queries.load_successors([handover])[handover.id]
-    waiting = {duty.role: duty for person in people for duty in person.duties if not duty.passed_at}
-    activated = {person.id for person in people if person.is_activated}
-    ready = {role: duty.person_id for role, duty in waiting.items() if duty.person_id in activated}
-    for role in rules.find_passing_duties(ready, queries.load_held_roles(place, now)):
-        _replace_holders(handover, role, ready[role], now)
-        waiting.pop(role).passed_at = now
-    if not waiting:
+    deceased = load_deceased([person.id for person in people])
+    duties = {(duty.role, person.id): duty for person in people for duty in person.duties}
+    begun = {duty.role for duty in duties.values() if duty.passed_at}
+    activated = {person.id for person in people if person.is_activated}.difference(deceased)
+    ready = [key for key, duty in duties.items() if not duty.passed_at and duty.person_id in activated]
+    today = now.astimezone(ZONE).date()
+    for role, person_id in rules.find_passing_holders(ready, queries.load_held_roles(place, now)):
+        terms = term_queries.list_unexpired(place.id, role, today)
+        replaced = [term for term in terms if term.person_id == person_id]
+        if role not in begun:
+            replaced += [term for term in terms if (role, term.person_id) not in duties]
+        _replace_terms(handover, role, person_id, replaced, now)
+        duties[role, person_id].passed_at = now
+        begun.add(role)
+    if all(duty.passed_at or duty.person_id in deceased for duty in duties.values()):
         handover.closes_at = now
 
 
-def _replace_holders(handover: Handover, role: str, person_id: int, now: datetime) -> None:
-    """Start the successor's term and end all others, substitutes' included. Two people have already decided this."""
+def _replace_terms(
+    handover: Handover, role: str, person_id: int, terms: Sequence[RoleHolding], now: datetime
+) -> None:
+    """Start the successor's term and end `terms`, substitutes' included. Two people have already decided this."""
     today = now.astimezone(ZONE).date()
-    terms = term_queries.list_unexpired(handover.place_id, role, today)
     kept = [
         term for term in terms if term.person_id == person_id and term.from_on <= today and not term.until_on
     ]

@@ -12,6 +12,8 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.appointments.queries import load_unproven
 from micro_projects.community.people.appointments.rules import CONFIRMERS, are_two_people
+from micro_projects.community.people.deaths.queries import load_deceased
+from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.rules import MONEY_ROLES
 from micro_projects.community.places.models import Place
@@ -39,6 +41,11 @@ class Conditions:
     def successors(self) -> dict[int, list[Successor]]:
         """The people of each re-election, by its id."""
         return queries.load_successors(self.handovers)
+
+    @cached_property
+    def deceased(self) -> dict[int, str]:
+        """The names of the people who have died since a re-election named them, by id."""
+        return load_deceased([person.id for people in self.successors.values() for person in people])
 
     @cached_property
     def _recent_terms(self) -> Sequence[RoleHolding]:
@@ -101,6 +108,9 @@ class Conditions:
         """Return why nobody can confirm now. Only sitting members can confirm a paper record or sign minutes."""
         if handover.until_on <= self.today:
             return Refused(rules.TERM_OVER)
+        for person in self.successors[handover.id]:
+            if person.id in self.deceased:
+                return Refused(DECEASED, name=self.deceased[person.id])
         for row in self.scope.load_once(load_sessions):
             session = row.session
             is_ahead = session.state == "convened" and session.starts_at > self.scope.now and not row.paper
@@ -127,6 +137,8 @@ class Conditions:
 
     def may_issue(self, handover: Handover, issuer_id: int, chosen: Sequence[Successor]) -> bool:
         """Return whether an issuer, who could use these slips, would reach only one account that handles money."""
+        if any(person.id in self.deceased for person in chosen):
+            return False
         wanted = [person for person in chosen if person.roles & MONEY_ROLES]
         if not wanted:
             return True
@@ -168,3 +180,11 @@ def load_conditions(viewer: Actor, place: Place, now: datetime) -> Conditions:
 def compute_deadline(handover: Handover) -> datetime:
     """Return by when a re-election should be confirmed or returned."""
     return max(handover.recorded_at, midnight(handover.from_on, ZONE)) + rules.TIME_TO_CONFIRM
+
+
+def compute_slips_deadline(handover: Handover) -> datetime:
+    """Return by when the duties should have passed. A late confirmation still leaves the next day."""
+    confirmed_on = (handover.decided_at or handover.recorded_at).astimezone(ZONE).date()
+    return midnight(
+        max(handover.held_on + rules.TIME_TO_HAND_OVER, confirmed_on + timedelta(days=1)), ZONE, 1
+    )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from wtforms import DateField, Field, SelectField, StringField, TextAreaField
@@ -11,19 +13,26 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.onboarding.handover.rules import Election
 from micro_projects.onboarding.wizard.forms import check_council_size, parse_members
-from micro_projects.onboarding.wizard.rules import DUTIES
+from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member
 from micro_projects.web.forms import Form, ValidationError, at_most, required
 
+_NEXT_HOLDER = re.compile(r"、|[,，;；](?![^,，;；、]*\d)")
+"""Separates two people. After a comma, anything with a digit is a phone or flat number."""
 
-def _check_holder(_form: Form, field: Field) -> None:
+
+def _parse_holders(text: str | None) -> list[Member]:
+    return list(parse_members(_NEXT_HOLDER.sub("\n", text or "")).values())
+
+
+def _check_holders(_form: Form, field: Field) -> None:
     try:
-        parse_members(field.data or "")
+        _parse_holders(field.data)
     except ValidationError:
-        raise ValidationError(_("请填写一人的姓名；如有同名，请在姓名后加手机号或房号。")) from None
+        raise ValidationError(_("请填写姓名，多人以“、”分隔；如有同名，请在姓名后加手机号或房号。")) from None
 
 
 def _build_duty_field(role: str) -> StringField:
-    return StringField(_l(DUTIES[role].label), [at_most(100), _check_holder])
+    return StringField(_l(ALL_DUTIES[role].label), [at_most(600), _check_holders])
 
 
 class ElectionForm(Form):
@@ -51,6 +60,7 @@ class ElectionForm(Form):
     finance = _build_duty_field("finance")
     affairs = _build_duty_field("affairs")
     auditor = _build_duty_field("auditor")
+    committee = _build_duty_field("committee")
 
     def validate_members(self, field: Field) -> None:
         """Require a workable number of readable lines."""
@@ -58,15 +68,15 @@ class ElectionForm(Form):
 
     def read_election(self) -> Election:
         """Return the validated answers."""
+        named = {role: _parse_holders(self[role].data) for role in ALL_DUTIES}
         return Election(
             kind=self.kind.data,
             held_on=self.held_on.data,
             from_on=self.from_on.data,
             until_on=self.until_on.data,
             members=list(parse_members(self.members.data).values()),
-            holders={
-                role: member for role in DUTIES for member in parse_members(self[role].data or "").values()
-            },
+            holders={role: people[0] for role, people in named.items() if people},
+            co_holders=[(role, member) for role, people in named.items() for member in people[1:]],
         )
 
 

@@ -54,7 +54,7 @@ class HandoverPerson(Base):
 
 
 class HandoverDuty(Base):
-    """A duty that passes to a successor."""
+    """A duty that passes to a successor. Any further ones are in `HandoverSharedDuty`."""
 
     __tablename__ = "handover_duty"
 
@@ -64,7 +64,19 @@ class HandoverDuty(Base):
     passed_at: Mapped[datetime | None]
 
 
+class HandoverSharedDuty(Base):
+    """A further successor to a duty that has several holders."""
+
+    __tablename__ = "handover_shared_duty"
+
+    handover_id: Mapped[int] = mapped_column(ForeignKey("handover.id"), primary_key=True)
+    role: Mapped[str] = mapped_column(primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    passed_at: Mapped[datetime | None]
+
+
 append_only("handover_person")
+never_deleted("handover_shared_duty")
 never_deleted("handover")
 never_deleted("handover_duty")
 add_check_trigger(

@@ -8,11 +8,12 @@ from flask_babel import gettext as _
 
 from micro_projects.community.next_steps.assignment import get_place_code
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
 from micro_projects.onboarding.handover import rules
-from micro_projects.onboarding.handover.conditions import Conditions, compute_deadline
+from micro_projects.onboarding.handover.conditions import Conditions, compute_deadline, compute_slips_deadline
 from micro_projects.onboarding.handover.models import Handover
 from micro_projects.web.formatting import ZONE
 
@@ -56,6 +57,8 @@ def _build_decision_step(conditions: Conditions, handover: Handover, record: Ope
         return step
     if obstacle.refusal == rules.TERM_OVER:
         return replace(step, name="handover.return", what=N_("退回任期已结束的换届登记"))
+    if obstacle.refusal == DECEASED:
+        return replace(step, name="handover.return", what=N_("退回列有已故人员的换届登记"))
     if obstacle.refusal == rules.TOO_EARLY:
         first_day = conditions.find_first_day(handover)
         return replace(step, not_before=midnight(first_day, ZONE), wait_reason=obstacle.refusal.why)
@@ -64,7 +67,8 @@ def _build_decision_step(conditions: Conditions, handover: Handover, record: Ope
 
 def _build_slips_step(conditions: Conditions, handover: Handover, record: OpenRecord) -> NextStep:
     scope = conditions.scope
-    if not any(person.lacks_slip(scope.now) for person in conditions.successors[handover.id]):
+    living = [person for person in conditions.successors[handover.id] if person.id not in conditions.deceased]
+    if not any(person.lacks_slip(scope.now) for person in living):
         return NextStep("handover.wait", record, N_("等待接任人开通账号"), not_before=handover.closes_at)
     # People who have left office can still issue slips, but have no task list for it.
     issuers = conditions.find_issuers(handover).intersection(scope.actors)
@@ -75,7 +79,7 @@ def _build_slips_step(conditions: Conditions, handover: Handover, record: OpenRe
         N_("向新一届人员发放激活单"),
         roles=frozenset({role for key in people for role in scope.actors[key].roles} or {"council_member"}),
         people=people,
-        due=handover.closes_at,
+        due=compute_slips_deadline(handover),
         remedy=Remedy(
             N_("请已卸任或请假的同事在“换届交接”页发放激活单，或重新登记换届"),
             record.page,

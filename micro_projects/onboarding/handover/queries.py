@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -15,7 +15,12 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.onboarding.handover.models import Handover, HandoverDuty, HandoverPerson
+from micro_projects.onboarding.handover.models import (
+    Handover,
+    HandoverDuty,
+    HandoverPerson,
+    HandoverSharedDuty,
+)
 
 
 @dataclass(slots=True)
@@ -24,7 +29,7 @@ class Successor:
 
     row: HandoverPerson
     token: str
-    duties: list[HandoverDuty] = field(default_factory=list)
+    duties: list[HandoverDuty | HandoverSharedDuty] = field(default_factory=list)
     slips: list[Activation] = field(default_factory=list)
     """Those printed since the confirmation."""
 
@@ -91,7 +96,7 @@ def _is_handover_slip() -> ColumnElement[bool]:
 
 
 def load_successors(handovers: Sequence[Handover]) -> dict[int, list[Successor]]:
-    """Return each re-election's people by its id, members first, in two queries."""
+    """Return each re-election's people by its id, members first, in three queries."""
     ids = [handover.id for handover in handovers]
     query = (
         select(HandoverPerson, Person.token, Activation)
@@ -107,8 +112,11 @@ def load_successors(handovers: Sequence[Handover]) -> dict[int, list[Successor]]
         successor = people[row.handover_id].setdefault(row.person_id, Successor(row, token))
         if slip is not None:
             successor.slips.append(slip)
-    duties = select(HandoverDuty).where(HandoverDuty.handover_id.in_(ids)).order_by(HandoverDuty.role)
-    for duty in db.session.scalars(duties):
+    duties: list[HandoverDuty | HandoverSharedDuty] = [
+        *db.session.scalars(select(HandoverDuty).where(HandoverDuty.handover_id.in_(ids))),
+        *db.session.scalars(select(HandoverSharedDuty).where(HandoverSharedDuty.handover_id.in_(ids))),
+    ]
+    for duty in sorted(duties, key=lambda duty: duty.role):
         people[duty.handover_id][duty.person_id].duties.append(duty)
     return {key: list(successors.values()) for key, successors in people.items()}
 
@@ -120,3 +128,16 @@ def load_held_roles(place: Place, now: datetime) -> dict[int, set[str]]:
         if not holder.acting:
             held[holder.person_id].add(holder.role)
     return held
+
+
+def list_leavers(
+    place: Place, duties: Collection[tuple[str, int]], now: datetime
+) -> dict[str, list[people_queries.Holder]]:
+    """Return, by role, the holders who lose a duty because these (role, person id) successors leave them out."""
+    named_roles = dict(duties)
+    leavers = defaultdict(list)
+    for holder in people_queries.holders(place.path, now):
+        is_replaced = holder.role in named_roles and holder.path == place.path and not holder.acting
+        if is_replaced and (holder.role, holder.person_id) not in duties:
+            leavers[holder.role].append(holder)
+    return dict(leavers)

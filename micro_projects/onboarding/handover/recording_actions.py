@@ -15,8 +15,13 @@ from micro_projects.community.people import directory, office_queries
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.deaths import queries as death_queries
+from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.community.people.identity import Newcomer, person_for
+from micro_projects.community.people.independence import overlap
 from micro_projects.community.people.matching import bare
+from micro_projects.community.people.role_conflict_queries import list_barring_terms
+from micro_projects.community.people.role_conflicts import BARRED_BY_LAW, SUPERVISES_ITSELF
 from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.refusals import WRONG_CHOICE
@@ -26,9 +31,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.onboarding.handover import queries, rules
-from micro_projects.onboarding.handover.models import Handover, HandoverDuty, HandoverPerson
+from micro_projects.onboarding.handover.models import (
+    Handover,
+    HandoverDuty,
+    HandoverPerson,
+    HandoverSharedDuty,
+)
 from micro_projects.onboarding.wizard.rules import (
-    DUTIES,
+    ALL_DUTIES,
     SIMILAR_NAMES,
     Member,
     find_similar_names,
@@ -43,6 +53,7 @@ RECORDED = N_("%(name)s已登记议事会换届，尚待确认。如与选举结
 NAMESAKE = N_(
     "系统中已有同名人员%(name)s，但手机号或房号不同，将按新人员登记。如为同一人，请返回并仅填写姓名。"
 )
+_LEAVERS = N_("%(names)s未列入“%(role)s”的名单，交接后将卸任。如其留任，请返回补填。")
 SCAN_TITLE = N_("选举记录")
 
 
@@ -62,7 +73,9 @@ def record_election(
     person_ids = _identify_people(by, place, election, now)
     held = queries.load_held_roles(place, now)
     _check_seats(place, election.members, person_ids, today)
-    _check_duties(election.holders, person_ids, held)
+    duties = list(dict.fromkeys((role, person_ids[member]) for role, member in election.duties))
+    _check_duties(place, duties, held, today)
+    _warn_of_leavers(place, duties, now)
     _warn_of_misspellings(person_ids, held)
     handover = Handover(
         place_id=place.id,
@@ -86,8 +99,9 @@ def record_election(
                 needs_slip=_needs_slip(person_id, in_office=person_id in held),
             )
         )
-    for role, member in election.holders.items():
-        db.session.add(HandoverDuty(handover_id=handover.id, role=role, person_id=person_ids[member]))
+    for role, person_id in duties:
+        model = HandoverDuty if person_id == person_ids[election.holders[role]] else HandoverSharedDuty
+        db.session.add(model(handover_id=handover.id, role=role, person_id=person_id))
     audit_trail.write_audit_entry(by, "council.record_handover", None, now, place=place.id)
     outgoing = {
         key for key, roles in held.items() if roles & {"council_member", "affairs", *election.holders}
@@ -101,7 +115,7 @@ def record_election(
 def _identify_people(by: Actor, place: Place, election: rules.Election, now: datetime) -> dict[Member, int]:
     """Return the person behind each line. A duty with a member's name means that member, unless its details differ."""
     person_ids: dict[Member, int] = {}
-    for member in (*election.members, *election.holders.values()):
+    for member in (*election.members, *(holder for _role, holder in election.duties)):
         same = {
             person_id
             for other, person_id in person_ids.items()
@@ -118,7 +132,14 @@ def _find_or_add_person(by: Actor, place: Place, member: Member, now: datetime) 
     known = directory.find_person(place, member.name, phone=member.phone, household=member.household)
     if known:
         return known.id
-    if directory.list_namesakes(place, member.name):
+    has_died = any(
+        report.row.confirmed
+        and overlap(report.place.path, place.path)
+        and bare(report.name) == bare(member.name)
+        for report in death_queries.list_open()
+    )
+    require(not has_died or member.phone or member.household, DECEASED, name=member.name)
+    if has_died or directory.list_namesakes(place, member.name):
         slips.warn(build_message(NAMESAKE, name=member.name))
     person_id = person_for(by, Newcomer(member.name, phone=member.phone), now)
     if member.household and not activation_queries.list_past_and_present_places(person_id):
@@ -147,17 +168,36 @@ def _check_seats(
 
 
 def _check_duties(
-    holders: Mapping[str, Member], person_ids: Mapping[Member, int], held: Mapping[int, set[str]]
+    place: Place, duties: Sequence[tuple[str, int]], held: Mapping[int, set[str]], today: date
 ) -> None:
     """Refuse a new duty that must check another which its holder takes or keeps."""
-    for role, member in holders.items():
-        present = held.get(person_ids[member], set())
-        taken = {duty for duty, holder in holders.items() if person_ids[holder] == person_ids[member]}
+    named_roles = dict(duties)
+    for role, person_id in duties:
+        present = held.get(person_id, set())
+        taken = {duty for duty, holder_id in duties if holder_id == person_id}
+        barring = list_barring_terms(person_id, role, place.path, today, None)
+        is_relieved = all(term.place_id == place.id and term.role in named_roles for term in barring)
+        require(is_relieved and BARRED_BY_LAW.get(role) not in taken, SUPERVISES_ITSELF)
         for other in list_separate_duties(role):
-            if role not in present and other in taken | present.difference(holders):
+            if role not in present and other in taken | present.difference(named_roles):
                 raise Refused(
-                    rules.CLASH, name=member.name, first=_(DUTIES[role].label), second=_(DUTIES[other].label)
+                    rules.CLASH,
+                    name=directory.load_people([person_id])[person_id].name,
+                    first=_(ALL_DUTIES[role].label),
+                    second=_(ALL_DUTIES[other].label),
                 )
+
+
+def _warn_of_leavers(place: Place, duties: Sequence[tuple[str, int]], now: datetime) -> None:
+    """Warn if a duty will have fewer holders, as when only the new one was typed."""
+    successors = Counter(role for role, _person_id in duties)
+    present = Counter(
+        holder.role for holder in people_queries.holders(place.path, now) if holder.path == place.path
+    )
+    for role, leavers in queries.list_leavers(place, duties, now).items():
+        if successors[role] < present[role]:
+            names = "、".join(holder.name for holder in leavers)
+            slips.warn(build_message(_LEAVERS, names=names, role=build_message(ALL_DUTIES[role].label)))
 
 
 def _warn_of_misspellings(person_ids: Mapping[Member, int], holder_ids: Collection[int]) -> None:

@@ -7,14 +7,16 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.onboarding.wizard.rules import DUTIES, Member, list_separate_duties
+from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member, list_separate_duties
 
 RECORDERS = ("admin", "moderator", "worker", "committee")
 CONFIRMERS = ("affairs", "district")
 TIME_TO_CONFIRM = timedelta(days=7)
 """After this the reviewer may confirm too, so that an outgoing supervisor cannot sit on the result."""
+TIME_TO_HAND_OVER = timedelta(days=10)
+"""From the election, as in Article 25 of the Urban Residents' Committee Organisation Law."""
 TIME_TO_ACTIVATE = timedelta(days=60)
-_COMMUNITY_DUTIES = ("moderator", "worker", "affairs")
+_COMMUNITY_DUTIES = ("moderator", "worker", "affairs", "committee")
 
 WRONG_DATES = Refusal(
     "handover_dates",
@@ -80,25 +82,38 @@ class Election:
     """In the order of the seats."""
     holders: Mapping[str, Member]
     """By role. A duty that is left out stays with its holders."""
+    co_holders: Sequence[tuple[str, Member]] = ()
+    """The second and further holders of a duty, with its role."""
+
+    @property
+    def duties(self) -> list[tuple[str, Member]]:
+        """Every role with each of its holders."""
+        return [*self.holders.items(), *self.co_holders]
 
 
 def list_duties(*, is_top_area: bool) -> Sequence[str]:
     """Return the duties that a community fills. In a district it does not choose who approves, pays or audits."""
-    return tuple(DUTIES) if is_top_area else _COMMUNITY_DUTIES
+    return tuple(ALL_DUTIES) if is_top_area else _COMMUNITY_DUTIES
 
 
 def find_passing_duties(ready: Mapping[str, int], held: Mapping[int, Collection[str]]) -> list[str]:
-    """Return the duties that can pass now, given their activated successors and everybody's present roles.
+    """Return the duties that can pass now, given one activated successor for each."""
+    return [role for role, _person_id in find_passing_holders(list(ready.items()), held)]
+
+
+def find_passing_holders(
+    ready: Sequence[tuple[str, int]], held: Mapping[int, Collection[str]]
+) -> list[tuple[str, int]]:
+    """Return which activated successors can take their role now, given everybody's present roles.
 
     A successor waits until they are relieved of any duty that must check the new one; a swap passes as a whole.
     """
-    passing = dict(ready)
+    passing = list(ready)
     while waiting := [
-        role
-        for role, person_id in passing.items()
+        (role, person_id)
+        for role, person_id in passing
         if role not in held.get(person_id, ())
-        and set(list_separate_duties(role)).intersection(held.get(person_id, ())).difference(passing)
+        and set(list_separate_duties(role)).intersection(held.get(person_id, ())).difference(dict(passing))
     ]:
-        for role in waiting:
-            del passing[role]
-    return list(passing)
+        passing = [duty for duty in passing if duty not in waiting]
+    return passing

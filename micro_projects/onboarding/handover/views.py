@@ -15,6 +15,7 @@ from micro_projects.community.people import directory
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.rules import GROUP, LIFE
 from micro_projects.community.people.appointments.rules import CONFIRMERS
+from micro_projects.community.people.role_conflicts import SUPERVISES_ITSELF
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.seats import queries as seat_queries
@@ -26,7 +27,7 @@ from micro_projects.onboarding.blueprint import bp
 from micro_projects.onboarding.handover import actions, queries, recording_actions, rules
 from micro_projects.onboarding.handover.conditions import load_conditions
 from micro_projects.onboarding.handover.forms import ElectionForm, ReturnForm
-from micro_projects.onboarding.wizard.rules import DUTIES, suggest_term_end
+from micro_projects.onboarding.wizard.rules import ALL_DUTIES, suggest_term_end
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -61,6 +62,7 @@ def record_handover(place: str) -> ResponseReturnValue:
             duties=rules.list_duties(is_top_area=community.parent_id is None),
             holders=_load_holder_names(community),
             seats=seat_queries.seats(community.id, today),
+            supervisor_rule=SUPERVISES_ITSELF.why,
             extra=format_refusal_lines(refused),
         ),
         url_for("founding.show_handover", place=place),
@@ -88,13 +90,16 @@ def _suggest_answers(place: Place, today: date) -> dict[str, str | date]:
         "held_on": last.held_on,
         "from_on": last.from_on,
         "until_on": last.until_on,
-        **{role: lines[person.id] for person in people for role in person.roles},
+        **{
+            role: "、".join(lines[person.id] for person in people if role in person.roles)
+            for role in ALL_DUTIES
+        },
     }
 
 
 def _load_holder_names(place: Place) -> dict[str, list[str]]:
     holders = [holder for holder in people_queries.holders(place.path, now()) if holder.path == place.path]
-    return {role: [holder.name for holder in holders if holder.role == role] for role in DUTIES}
+    return {role: [holder.name for holder in holders if holder.role == role] for role in ALL_DUTIES}
 
 
 @bp.get("/c/<place>/council/handover")
@@ -117,6 +122,8 @@ def _render_handover(place: Place, refused: Refused | None, form: ReturnForm | N
     person_ids = {person.id for person in people} | {row.recorded_by for row in shown}
     person_ids |= {slip.issued_by for person in people for slip in person.slips if slip.issued_by}
     pending = next((row for row in shown if not row.confirmed), None)
+    successors = conditions.successors[pending.id] if pending else []
+    named = [(role, person.id) for person in successors for role in person.roles]
     return render_template(
         "onboarding/handover/progress.html",
         place=place,
@@ -126,11 +133,12 @@ def _render_handover(place: Place, refused: Refused | None, form: ReturnForm | N
         known=directory.load_people(list(person_ids)) if shown else {},
         holders=_load_holder_names(place) if shown else {},
         seats=seat_queries.seats(place.id, conditions.today) if shown else [],
+        leavers=queries.list_leavers(place, named, now()) if named else {},
         obstacle=format_refusal_lines(conditions.find_obstacle(pending)) if pending else [],
         scan=db.session.get(File, pending.scan_id) if pending and by.holds(READERS, place.path) else None,
         may_record=not pending and may(by, "council.record_handover", place.id, place.path),
         form=form or ReturnForm(None),
-        duties=DUTIES,
+        duties=ALL_DUTIES,
         chosen=CHOSEN,
         rules=rules,
         extra=format_refusal_lines(refused),

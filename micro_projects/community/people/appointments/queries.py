@@ -17,6 +17,7 @@ from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people import office_queries
 from micro_projects.community.people.appointments import rules
 from micro_projects.community.people.appointments.models import Appointment
+from micro_projects.community.people.deaths.queries import is_deceased
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.rules import SET_BY_OTHERS, THEIRS_AFTER
 from micro_projects.community.places.models import Place
@@ -62,7 +63,7 @@ def _select_pending() -> Executable:
 
 
 def find_outdated(now: datetime) -> set[int]:
-    """Return the ids of the undecided appointments that nobody can confirm: the term is over or the role is held."""
+    """Return the ids of the undecided appointments whose term is over, whose role is held or whose person has died."""
     today = now.astimezone(ZONE).date()
     is_held = exists().where(
         RoleHolding.person_id == Appointment.person_id,
@@ -73,8 +74,9 @@ def find_outdated(now: datetime) -> set[int]:
         | ((RoleHolding.until_on > today) & (RoleHolding.until_on > Appointment.from_on)),
     )
     is_over = (Appointment.until_on <= today) | (Appointment.until_on <= Appointment.from_on)
+    is_outdated = is_held | is_over | is_deceased(Appointment.person_id)
     return set(
-        db.session.scalars(select(Appointment.id).where(Appointment.decided_at.is_(None), is_held | is_over))
+        db.session.scalars(select(Appointment.id).where(Appointment.decided_at.is_(None), is_outdated))
     )
 
 

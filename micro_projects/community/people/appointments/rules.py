@@ -18,7 +18,7 @@ NONE_CHOSEN = Refusal("no_appointment_chosen", N_("尚未勾选任职记录。")
 DECIDED = Refusal("appointment_decided", N_("该项任职已处理。"), N_("请刷新页面后再试。"))
 OUTDATED = Refusal(
     "appointment_outdated",
-    N_("该任期已届满，或此人已担任该职务。"),
+    N_("该任期已届满，或此人已担任该职务、已去世。"),
     N_("请退回，由管理员重新提出。"),
 )
 NOT_SECOND = Refusal(

@@ -13,7 +13,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.access import allow, permit
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -81,6 +81,7 @@ def _render_page(place: Place, form: LeaveForm, refused: Refused | None) -> str:
         form=form,
         extra=format_refusal_lines(refused),
         roles=ROLES,
+        may_report_death=may(by, "people.report_death", place.id, place.path),
         causes=rules.CAUSES,
         choices=choices,
         editable=editable,

@@ -11,7 +11,8 @@ from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.data_retention.actions import close_account_unchecked
-from micro_projects.community.people.data_retention.queries import is_gone
+from micro_projects.community.people.deaths.actions import report_death
+from micro_projects.community.people.deaths.queries import list_remaining_terms, load_deceased
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
@@ -25,7 +26,7 @@ from micro_projects.web.access import permit
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
     """Mark a roll entry as removed, with a reason.
 
-    If the reason is death and the person has no role, also close their account.
+    If the reason is death, also close their account or, if they hold a role, ask a second office holder.
     """
     permit(by, "people.remove_from_roll", place.id, place.path)
     if reason == rules.VOTE_JOINED:  # this reason cancels a vote, which only merging duplicates may do
@@ -39,7 +40,11 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
     require(changed, rules.REMOVED_ALREADY)
     blind_index.forget([entry.id])
     audit_trail.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
-    if DIED.fullmatch(reason) and is_gone(entry.person_id, now):
+    if not DIED.fullmatch(reason) or load_deceased([entry.person_id]):
+        return
+    if list_remaining_terms(entry.person_id, now):
+        report_death(by, place, entry.person_id, now, entry_id=entry.id)
+    else:
         close_account_unchecked(by, place, entry.person_id, now)
 
 

@@ -44,6 +44,7 @@ CERTIFIED = N_("居民议事会第%(number)d席（%(seat)s）补选结果：%(na
 VOID = N_("居民议事会第%(number)d席（%(seat)s）的补选无效，须重新举行：%(reason)s")
 CALLED_OFF = N_("居民议事会第%(number)d席（%(seat)s）的补选取消：%(reason)s")
 SUPERSEDED = N_("议事会已经换届。")
+_REINSTATED = N_("原成员已恢复任职。")
 TIED = N_("没有一位候选人的票数多于其他所有人。")
 
 
@@ -253,6 +254,12 @@ def void_superseded(by: Actor, place: Place, now: datetime) -> None:
     """Void a community's running by-elections because the whole council was re-elected."""
     for _place, row, _number in queries.waiting_in([place.path]):
         _record_void(by, place, row, SUPERSEDED, now, msgid=CALLED_OFF)
+
+
+def void_for_reinstatement(by: Actor, place: Place, vacancy_id: int, now: datetime) -> None:
+    """Void a vacancy's running by-election, if any, because the member is back."""
+    if row := queries.running(vacancy_id):
+        _record_void(by, place, row, _REINSTATED, now, msgid=CALLED_OFF)
 
 
 def _record_void(

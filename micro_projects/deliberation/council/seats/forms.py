@@ -74,7 +74,11 @@ class EndMember(Form):
     why = SelectField(
         _l("离任原因"), choices=[SelectChoice(code, _l(label)) for code, label in rules.LEFT.items()]
     )
-    on = DateField(_l("不再任职的起始日期"), [required()])
+    on = DateField(
+        _l("不再任职的起始日期"),
+        [required()],
+        description=_l("成员去世的，任期自另一位任职人员确认之日终止。"),
+    )
     submit = SubmitField(_l("登记离任"))
 
 

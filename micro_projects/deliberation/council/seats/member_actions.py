@@ -12,6 +12,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
@@ -24,6 +25,7 @@ from micro_projects.deliberation.council.seats.change_records import (
 )
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -79,6 +81,7 @@ def seat_member(
     Raises `Refused` if the person or the seat has an overlapping term. The caller must check the permission.
     """
     require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
+    people_actions.require_living([person_id])
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.is_occupied(seat.id, from_on, until_on), rules.SEAT_TAKEN)
     holding = people_actions.add_role_holding(
@@ -114,7 +117,10 @@ def seat_member(
 def end_member(
     by: Actor, place: Place, person_id: int, on: date, now: datetime, *, why: str = "resigned"
 ) -> None:
-    """End a member's term early, as of `on`, because they resigned in writing, left the roll or died."""
+    """End a member's term early, as of `on`, because they resigned in writing, left the roll or died.
+
+    It takes effect at once. For a death, pages use `deaths`, which asks a second person and ends every role.
+    """
     permit(by, "council.end_member", place.id, place.path)
     require(why in rules.LEFT, refusals.WRONG_CHOICE)
     if why == "off_roll":
@@ -130,14 +136,33 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
     _end_term(by, place, by.id, on, "resigned", now)
 
 
+def vacate_for_death(by: Actor, holding: RoleHolding, now: datetime) -> None:
+    """End a member's present or future term as soon as it can be. Two people have already confirmed the death."""
+    place = db.session.get_one(Place, holding.place_id)
+    on = max(now.astimezone(ZONE).date(), holding.from_on)
+    if last_session := member_queries.last_attended(place.id, holding.person_id):
+        on = max(on, _compute_first_day_out(last_session))
+    _vacate_seat(by, place, holding, min(on, holding.until_on or on), "deceased", now)
+
+
+def _compute_first_day_out(last_session: CouncilSession) -> date:
+    """Return the earliest end of a term that leaves the quorum of its holder's last session unchanged."""
+    return queries.day_of(last_session) + timedelta(days=last_session.ended_at is not None)
+
+
 def _end_term(by: Actor, place: Place, person_id: int, on: date, reason: str, now: datetime) -> None:
-    """End a member's term on `on`, cancel its renewals, publish the departure and record any vacancy."""
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
-    # a past session's quorum base must not change
     if last_session := member_queries.last_attended(place.id, person_id):
-        earliest_day = queries.day_of(last_session) + timedelta(days=last_session.ended_at is not None)
-        require(on >= earliest_day, rules.LEFT_BEFORE_SESSION, session=last_session.code)
+        require(
+            on >= _compute_first_day_out(last_session), rules.LEFT_BEFORE_SESSION, session=last_session.code
+        )
+    _vacate_seat(by, place, holding, on, reason, now)
+
+
+def _vacate_seat(by: Actor, place: Place, holding: RoleHolding, on: date, reason: str, now: datetime) -> None:
+    """End a member's term on `on`, cancel its renewals, publish the departure and record any vacancy."""
+    person_id = holding.person_id
     holding.until_on = on
     audit_trail.write_audit_entry(
         by, "council.end_member", None, now, person=person_id, place=place.id, why=reason
@@ -150,8 +175,9 @@ def _end_term(by: Actor, place: Place, person_id: int, on: date, reason: str, no
     had_left = bool(row.left_why)
     row.left_why = row.left_why or reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
-        renewal.until_on = renewal.from_on
-        people_hookspecs.role_ended.emit(renewal, now)
+        if renewal.until_on != renewal.from_on:
+            renewal.until_on = renewal.from_on
+            people_hookspecs.role_ended.emit(renewal, now)
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]

@@ -11,6 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import directory
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.deaths.actions import report_death
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
@@ -157,13 +158,21 @@ def end_member(place: str, token: str) -> ResponseReturnValue:
         next((sitting_member for sitting_member in sitting if sitting_member.token == token), None),
         refusals.NO_SUCH_MEMBER,
     )
+    has_died = form.why.data == "deceased"
+
+    def record_departure(at: datetime) -> None:
+        if has_died:
+            report_death(get_actor(), community, member.person_id, at)
+        else:
+            member_actions.end_member(
+                get_actor(), community, member.person_id, form.on.data, at, why=form.why.data
+            )
+
     return handle_form(
         form,
-        lambda at: member_actions.end_member(
-            get_actor(), community, member.person_id, form.on.data, at, why=form.why.data
-        ),
+        record_departure,
         lambda refused: _render_form_page("end_member", community, form, refused, member=member),
-        url_for("council.members", place=place),
+        url_for("founding.show_deaths" if has_died else "council.members", place=place),
         within=publish,
     )
 

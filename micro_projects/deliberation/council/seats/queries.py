@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, func, or_, select
 
 from micro_projects.community.audit_trail.time_placeholders import Day
+from micro_projects.community.people.deaths.models import DeathReport
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, secrets
 from micro_projects.community.places.models import Place
@@ -244,6 +245,8 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
             CouncilSeat.kind != "group",
             in_force(on),
             ~entry,
+            # a reported death waits for its second person
+            Person.id.not_in(select(DeathReport.person_id).filter_by(closed_at=None).correlate(None)),
         )
     )
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)] if paths else []

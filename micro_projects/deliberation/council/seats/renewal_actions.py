@@ -1,4 +1,4 @@
-"""Replace a whole council after its re-election."""
+"""Replace a whole council after its re-election, or reinstate one member."""
 
 from __future__ import annotations
 
@@ -8,10 +8,13 @@ from itertools import count
 
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import term_queries
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.committee.actions import dissolve_committee
 from micro_projects.deliberation.council.seats import actions, election_actions, member_actions, queries
 from micro_projects.deliberation.council.seats.change_records import close_vacancy, note_vacancy
+from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.formatting import ZONE
 
@@ -57,3 +60,29 @@ def replace_members(
             seat.until_on = today
         else:
             note_vacancy(by, place, seat, today, now, early=False)
+
+
+def reinstate_member(
+    by: Actor, former: RoleHolding, from_on: date, until_on: date | None, now: datetime
+) -> bool:
+    """Resume a term that was ended in error, unless the seat has been filled, re-elected or abolished since.
+
+    The caller has checked that `by` is a second person.
+    """
+    member = db.session.get(CouncilMember, former.id)
+    if member is None:  # the role predates seats
+        people_actions.add_role_holding(
+            by, former.place_id, former.person_id, former.role, from_on, until_on, now, confirmed_by=by.id
+        )
+        return True
+    seat = db.session.get_one(CouncilSeat, member.seat_id)
+    vacancy = queries.open_vacancy(seat.id)
+    if seat.until_on or (vacancy and not vacancy.early) or queries.is_occupied(seat.id, from_on, until_on):
+        return False
+    place = db.session.get_one(Place, seat.place_id)
+    if vacancy:
+        election_actions.void_for_reinstatement(by, place, vacancy.id, now)
+    member_actions.seat_member(
+        by, place, member.person_id, seat, member.chosen, from_on, until_on, now, confirmed_by=by.id
+    )
+    return True

@@ -1,0 +1,4 @@
+"""Reports that an office holder has died. `onboarding.deaths` confirms and reverses them.
+
+Start with `actions.py`.
+"""

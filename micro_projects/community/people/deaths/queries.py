@@ -1,0 +1,92 @@
+"""Who has died, and the reports that await a second person."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Executable, SQLColumnExpression, exists, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.people.deaths.models import DeathReport, EndedTerm
+from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
+from micro_projects.extensions import db
+from micro_projects.web.formatting import ZONE
+
+
+class NamedReport(NamedTuple):
+    """A report with its area and the public name of the person whom it is about."""
+
+    row: DeathReport
+    place: Place
+    name: str
+
+
+def is_deceased(person_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Return the SQL condition that a person's death was confirmed and not reversed."""
+    return exists().where(
+        DeathReport.person_id == person_id, DeathReport.confirmed, DeathReport.closed_at.is_(None)
+    )
+
+
+def load_deceased(person_ids: Collection[int]) -> dict[int, str]:
+    """Return the public names of those of the people who have died, by id."""
+    query = select(Person.id, Person.public_name).where(Person.id.in_(person_ids), is_deceased(Person.id))
+    return {row[0]: row[1] for row in db.session.execute(query)}
+
+
+def list_open() -> list[NamedReport]:
+    """Return the installation's undecided reports and confirmed deaths, newest first."""
+    return [NamedReport(*row) for row in db.session.execute(*_select_open())]
+
+
+@built_once
+def _select_open() -> Executable:
+    return (
+        select(DeathReport, Place, Person.public_name)
+        .join(Place, Place.id == DeathReport.place_id)
+        .join(Person, Person.id == DeathReport.person_id)
+        .where(DeathReport.closed_at.is_(None))
+        .order_by(DeathReport.id.desc())
+    )
+
+
+def find_undecided(person_id: int) -> DeathReport | None:
+    """Return the report about a person that awaits a second office holder."""
+    return db.session.scalar(select(DeathReport).filter_by(person_id=person_id, decided_at=None))
+
+
+def list_remaining_terms(person_id: int, now: datetime) -> Sequence[RoleHolding]:
+    """Return a person's present and future terms, earliest first."""
+    today = now.astimezone(ZONE).date()
+    lasts = (RoleHolding.until_on > today) & (RoleHolding.until_on > RoleHolding.from_on)
+    query = select(RoleHolding).filter_by(person_id=person_id).where(RoleHolding.until_on.is_(None) | lasts)
+    return db.session.scalars(query.order_by(RoleHolding.from_on, RoleHolding.id)).all()
+
+
+def list_ended_terms(
+    report_ids: Collection[int], *, without_successor: bool = False
+) -> list[tuple[EndedTerm, RoleHolding]]:
+    """Return the terms that these deaths ended, earliest first."""
+    query = (
+        select(EndedTerm, RoleHolding)
+        .join(RoleHolding, RoleHolding.id == EndedTerm.holding_id)
+        .where(EndedTerm.report_id.in_(report_ids))
+        .order_by(RoleHolding.from_on, RoleHolding.id)
+    )
+    if without_successor:
+        later = aliased(RoleHolding)
+        query = query.where(
+            ~exists().where(
+                later.role == RoleHolding.role,
+                later.place_id == RoleHolding.place_id,
+                later.person_id != RoleHolding.person_id,
+                later.id > RoleHolding.id,
+                later.from_on >= RoleHolding.until_on,
+                ~later.acting,
+            )
+        )
+    return [(row[0], row[1]) for row in db.session.execute(query)]
