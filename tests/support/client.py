@@ -21,9 +21,13 @@ _CSRF = "0123456789abcdef0123456789abcdef01234567"
 request_finished.connect(html_layout.compact_response)
 
 
-def read_refusal(response: Any) -> str | None:
-    """Return the code of the refusal that a page or problem document explains, from any of the test clients."""
-    found = re.search(r'(?:<main [^>]*data-refusal="|"urn:micro-projects:refusal:)([^"]+)"', response.text)
+def read_refusal(body: Any) -> str | None:
+    """Return the code of the refusal that a page or problem document explains.
+
+    `body` is its source, a response, or a simulated user's `Page`.
+    """
+    source = body if isinstance(body, str) else body.html if isinstance(body, Page) else body.text
+    found = re.search(r'(?:<main [^>]*data-refusal="|"urn:micro-projects:refusal:)([^"]+)"', source)
     return found[1] if found else None
 
 
