@@ -1,7 +1,8 @@
 """Check that every Chinese message id has an English translation in micro_projects/translations/en/.
 
-    .venv/bin/python scripts/translations.py check      print each problem; exit 1 if there are any
-    .venv/bin/python scripts/translations.py missing    print the missing entries, grouped by target file
+    .venv/bin/python scripts/translations.py check          print each problem; exit 1 if there are any
+    .venv/bin/python scripts/translations.py missing        print the entries that uncommitted files lack
+    .venv/bin/python scripts/translations.py missing --all  the same for all files
 
 Words after a number give both English forms: ``%(n)d {person has|people have} voted``.
 """
@@ -10,10 +11,12 @@ from __future__ import annotations
 
 import ast
 import re
+import subprocess
 import sys
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
+from io import BytesIO
 from pathlib import Path
 
 from babel.messages.catalog import Message
@@ -41,6 +44,7 @@ NEXT_SENTENCE = re.compile(
     r"""\{\{\s+_\(\s*["']([^"']+)["'][^{}]*\}\}(?:\{%\s+(?:if [^%]*|endif\s+)%\})*"""
     r"""(?=\{\{\s+_\(\s*["']([^"']+))"""
 )
+MESSAGE_ID = re.compile(r'^msgid (".*")', re.M)
 FORMER = "former.po"
 """Earlier wordings that stored rows may still use as their message id; these are never obsolete."""
 UNTRANSLATED = "# zh only"
@@ -67,10 +71,14 @@ class SourceMessage:
         return self.context, self.id
 
 
-def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], SourceMessage]:
-    """Extract every message id from the code and templates, keyed by (context, id)."""
+def in_code(
+    root: Path = ROOT, only: Collection[Path] | None = None
+) -> dict[tuple[str | None, str], SourceMessage]:
+    """Extract every message id from the code and templates, or from `only` those files, keyed by (context, id)."""
     found: dict[tuple[str | None, str], SourceMessage] = {}
     for path, method, options in _sources(root):
+        if only is not None and path not in only:
+            continue
         for line, extracted, _, context in extract_from_file(
             method, path, keywords=KEYWORDS, options=options
         ):
@@ -224,10 +232,39 @@ def _find_unmarked_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
                     yield f"{path.relative_to(root)}:{node.lineno}: Chinese outside _(): {_short(node.value)}"
 
 
-def missing(root: Path = ROOT) -> str:
-    """Return the missing entries as .po text, grouped by the file they belong in."""
-    known = {(entry.context, _ids(entry)[0]): file for file, entry in in_english(root)}
-    found = in_code(root)
+def list_changed_files(root: Path = ROOT) -> set[Path] | None:
+    """Return the files that are new or differ from the last commit; None outside a Git checkout."""
+    command = ["git", "status", "--porcelain", "-z", "--no-renames", "--untracked-files=all"]
+    if not (root / ".git").exists():
+        return None
+    status = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True)
+    return {root / line[3:] for line in status.stdout.split("\0") if line}
+
+
+def _locate_translations(root: Path, ids: Collection[str]) -> dict[tuple[str | None, str], Path]:
+    """Return the catalogue of each of these messages that has one.
+
+    Parsing every entry takes seconds, so Babel gets only those that hold one of the ids.
+    """
+    wanted = set(map(_quoted, ids))
+    known = {}
+    for path in sorted((root / "micro_projects" / "translations" / "en").rglob("*.po")):
+        stanzas = [
+            stanza
+            for stanza in path.read_text(encoding="utf-8").split("\n\n")
+            if wanted.intersection(MESSAGE_ID.findall(stanza.replace('"\n"', "")))
+        ]
+        for entry in read_po(BytesIO("\n\n".join(stanzas).encode()), locale="en", abort_invalid=True):
+            known[entry.context, _ids(entry)[0]] = path.relative_to(root)
+    return known
+
+
+def missing(root: Path = ROOT, only: Collection[Path] | None = None) -> str:
+    """Return the missing entries, of all files or `only` those, as .po text grouped by the file they belong in."""
+    if only is not None:  # their neighbours tell which catalogue suits a new file
+        only = {beside for path in only for beside in path.parent.glob(f"*{path.suffix}")}
+    found = in_code(root, only)
+    known = _locate_translations(root, [message.id for message in found.values()])
     beside: dict[Path, Counter[Path]] = defaultdict(Counter)
     for message in found.values():
         for place in message.places if message.key in known else ():
@@ -279,10 +316,16 @@ def _short(text: str) -> str:
     return text if len(text) <= 60 else text[:59] + "…"
 
 
-def main(what: str) -> int:
+def main(what: str, every_file: bool = False) -> int:
     """Run the ``check`` or ``missing`` subcommand and return its exit code."""
     if what == "missing":
-        print(missing())
+        changed = None if every_file else list_changed_files()
+        nothing = (
+            "# Nothing is missing."
+            if changed is None
+            else "# Nothing is missing in uncommitted files. Try --all."
+        )
+        print(missing(only=changed) or nothing)
         return 0
     wrong = faults()
     print("\n".join(wrong) if wrong else f"Translations: {len(in_code())} messages, all with their English.")
@@ -290,6 +333,6 @@ def main(what: str) -> int:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2 or sys.argv[1] not in ("check", "missing"):
-        sys.exit(f"{sys.argv[0]} check|missing")
-    sys.exit(main(sys.argv[1]))
+    if sys.argv[1:] not in (["check"], ["missing"], ["missing", "--all"]):
+        sys.exit(f"{sys.argv[0]} check|missing [--all]")
+    sys.exit(main(sys.argv[1], every_file="--all" in sys.argv))

@@ -1,6 +1,7 @@
 """The translation check, which `make check` runs on the application, finds what it should."""
 
 import importlib.util
+import subprocess
 from pathlib import Path
 from types import ModuleType
 
@@ -109,6 +110,19 @@ def test_missing_translation_suggests_po_file_of_neighbouring_messages(
         tmp_path, CODE + 'D = _("新的一句")', part=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n'
     )
     assert "# ---- paste into micro_projects/translations/en/part.po" in translations.missing(root)
+
+
+def test_missing_translations_of_uncommitted_files_leave_other_folders_unread(translations, tmp_path):
+    root = project(tmp_path, template="{{ _('早已提交') }}", part=GOOD)
+    for command in ("init -q", "add .", "-c user.name=t -c user.email=t@example.org commit -qm start"):
+        subprocess.run(["git", *command.split()], cwd=root, check=True)
+    (root / "micro_projects" / "views.py").write_text('A = _("新的一句")')
+
+    stanzas = translations.missing(root, only=translations.list_changed_files(root))
+
+    assert "新的一句" in stanzas
+    assert "早已提交" not in stanzas
+    assert "translations/en/part.po" in stanzas
 
 
 def test_missing_translations_are_printed_as_valid_po_entries(
