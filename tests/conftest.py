@@ -31,7 +31,7 @@ from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
-from support import known_holidays, logged_errors, network, order, rundir, speedups, tiers
+from support import known_holidays, logged_errors, network, order, rundir, speedups, tiers, time_limit
 from support.browser import browser, listening, live_server, page
 from support.programs import report_missing
 
@@ -126,6 +126,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Create the run's folder (workers reuse the controller's) and apply process-wide test settings."""
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
+    time_limit.pytest_configure(config)
     rundir.enable_bytecode_cache()
     known_holidays.forget_later_years()
     gc.disable()  # until collection ends
@@ -159,7 +160,7 @@ def _instrument_application(run_folder: Path) -> None:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Iterator[None]:
-    """Select the tier, keep each file on one worker, and start with the long tests."""
+    """Select the tier, keep each file on one worker, and start with the essential and long tests."""
     _deselect_other_tiers(config, items)
     order.group_by_file(items)
     yield

@@ -1,7 +1,7 @@
-"""Order tests so that workers stay busy.
+"""Order tests so that the essential ones run before any time limit, and workers stay busy.
 
-One worker first builds the simulated year while another starts on slow tests that do not need it. Order within each
-group stays random, and a file's tests stay together.
+One worker first builds the simulated year while another starts on the essential files. Slow files follow. Order within
+each rank stays random, so that no file is always last, and a file's tests stay together.
 """
 
 from __future__ import annotations
@@ -11,14 +11,18 @@ from types import ModuleType
 
 import pytest
 
+from support.tiers import find_folder
+
+ESSENTIAL_FOLDERS = {"compat", "invariants", "migrations"}
 PLAYED = {"support.ballot", "support.seed", "support.year_snapshots", "support.year"}
 """Named rather than imported, because they import the application."""
 
 
 def rank(item: pytest.Item) -> int:
-    """Return a test's sort rank: slow tests first, and among equals those that do not need the simulated year."""
-    slow = item.get_closest_marker("slow") is not None
-    return 2 * (not slow) + needs_simulated_year(item)
+    """Return a test's sort rank: essential, slow, slow and waiting for the simulated year, then the rest."""
+    if find_folder(item.path) in ESSENTIAL_FOLDERS:
+        return 0
+    return 1 + needs_simulated_year(item) if item.get_closest_marker("slow") else 3
 
 
 def needs_simulated_year(item: pytest.Item) -> bool:

@@ -1,4 +1,4 @@
-"""Ordering keeps every test, builds the simulated year first and runs long tests before short ones."""
+"""Ordering keeps every test, builds the simulated year first and runs essential and long tests early."""
 
 from __future__ import annotations
 
@@ -8,11 +8,13 @@ from typing import Any
 
 import pytest
 
-from support import order
+from support import order, tiers
 
 
 def fake_item(file: str, *marks: str) -> Any:
-    return SimpleNamespace(path=file, get_closest_marker=lambda name: name if name in marks else None)
+    return SimpleNamespace(
+        path=tiers.TESTS / file, get_closest_marker=lambda name: name if name in marks else None
+    )
 
 
 TESTS = [
@@ -22,15 +24,29 @@ TESTS = [
     fake_item("long"),
     fake_item("short"),
     fake_item("short"),
-    fake_item("year", "played"),
+    fake_item("invariants/ledger"),
 ]
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_order_starts_with_year_simulation_then_slow_tests(seed):
+def test_order_starts_with_year_simulation_then_essential_and_slow_tests(seed):
     shuffled = Random(seed).sample(TESTS, len(TESTS))
     arranged = order.sort_tests(shuffled)
-    assert [item.path for item in arranged] == ["pages", "long", "long", "pages", "short", "short", "year"]
+    assert [item.path.name for item in arranged] == [
+        "pages",
+        "ledger",
+        "long",
+        "long",
+        "pages",
+        "short",
+        "short",
+    ]
     assert sorted(map(id, arranged)) == sorted(map(id, TESTS))
-    shorts = [item for item in shuffled if item.path == "short"]
-    assert [item for item in arranged if item.path == "short"] == shorts
+    shorts = [item for item in shuffled if item.path.name == "short"]
+    assert [item for item in arranged if item.path.name == "short"] == shorts
+
+
+def test_other_files_keep_their_shuffled_order_so_that_none_is_always_last():
+    items = [fake_item("year", "played"), fake_item("short")]
+    assert order.sort_tests(items) == items
+    assert order.sort_tests(items[::-1]) == items[::-1]
