@@ -123,7 +123,7 @@ def test_majority_is_displayed_as_more_than_its_share(app: Flask, majority: int)
 
 def test_minimum_quotations_text_refers_to_award() -> None:
     """They are opened at the time that was named, however few came."""
-    assert "才开启" not in ENTRIES["quotations"].says
+    assert "方可确定中选单位" in ENTRIES["quotations"].says
     assert "再次邀请；仍不足的" in ENTRIES["quotations"].says
 
 

@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 from execution.bank.test_double_payment_prevention import (
+    UNPAID_REASON,
     get_movement_key,
     import_lines_separately,
     mark_unpaid,
@@ -113,12 +114,11 @@ def test_contractor_sees_failed_payment_message_until_reordered(bank: Bank) -> N
     create_and_send_order(bank, [code])
     mark_unpaid(bank, 1, code)
     page_text = pages.read("contractor1", "/payments/1")
-    assert ("付款未成功" in page_text, "无需重新申请付款" in page_text, "尚未提交银行" in page_text) == (
-        True,
-        True,
-        False,
-    )
-    assert "网银里看到退回" not in page_text
+    assert "付款未成功" in page_text
+    assert "无需重新申请付款" in page_text
+    assert "尚未提交银行" not in page_text
+    assert UNPAID_REASON not in page_text
+    assert UNPAID_REASON in Visits(bank.app, bank.clock).sees("finance", f"{ORDERS}/1")
     create_and_send_order(bank, [code])
     page_text = pages.read("contractor1", "/payments/1")
     assert ("付款未成功" in page_text, "无需重新申请付款" in page_text) == (False, False)

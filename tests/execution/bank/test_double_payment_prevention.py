@@ -33,6 +33,8 @@ from micro_projects.web.transactions import begin_write
 from support.notifications import count_notifications
 from support.terms import takes_office
 
+UNPAID_REASON = "网银里看到退回"
+
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
@@ -53,7 +55,7 @@ def mark_unpaid(bank: Bank, number: int, *codes: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
     with begin_write() as now:
         order = queries.order(bank.place.id, number)
-        order_actions.not_paid(bank.as_("finance"), bank.place, order, codes, "网银里看到退回", now)
+        order_actions.not_paid(bank.as_("finance"), bank.place, order, codes, UNPAID_REASON, now)
 
 
 def record_refund_return(bank: Bank, where: str, code: str) -> bool:
