@@ -2,11 +2,14 @@
 
 import re
 
+import pytest
 from hatchling.metadata.core import ProjectMetadata
 from hatchling.plugin.manager import PluginManager
 from packaging.requirements import Requirement
 
 from support.code import ROOT
+
+pytestmark = pytest.mark.integration  # `make test` does not install the build tools
 
 
 def read_lock(name):

@@ -8,6 +8,8 @@ import pytest
 from micro_projects.cli.main import register_commands
 from support.code import ROOT
 
+pytestmark = pytest.mark.integration
+
 
 def run_python(*arguments: str) -> tuple[str, set[str]]:
     """Return a Python process's output and the modules that it imported."""

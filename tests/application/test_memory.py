@@ -7,12 +7,16 @@ import sys
 import weakref
 from pathlib import Path
 
+import pytest
+
 from micro_projects.cli import main
 from micro_projects.disclosure.browser_verification import assets
 from micro_projects.disclosure.browser_verification.messages import WORDS
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import in_english
 from support.code import ROOT
+
+pytestmark = pytest.mark.integration
 
 LARGE = ("numpy", "openpyxl", "pypinyin", "rjieba")
 

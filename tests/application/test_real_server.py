@@ -17,6 +17,8 @@ from support.founded import PASSWORD
 from support.routes import addresses
 from support.serving import TIMEOUT, ServerProcess
 
+pytestmark = pytest.mark.integration
+
 
 @pytest.mark.seeded
 @pytest.mark.slow

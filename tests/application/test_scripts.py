@@ -12,6 +12,8 @@ import pytest
 
 from support.code import OURS, ROOT
 
+pytestmark = pytest.mark.integration
+
 COMMANDS = {
     "disclosures.py": (0, ""),
     "environment.py": (1, "run|test|docs"),  # only its usage: installing needs the network

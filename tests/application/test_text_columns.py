@@ -6,7 +6,9 @@ from pathlib import Path
 from sqlalchemy import String
 
 from micro_projects.db import user_text
+from micro_projects.disclosure.facts import key_types
 from micro_projects.extensions import Base
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 from support.valid_rows import checks
 
 UNMASKED = Path(__file__).with_name("unmasked_columns.txt")
@@ -31,3 +33,14 @@ def test_every_text_column_is_masked_or_listed_as_unmasked(app):
     tables = Base.metadata.tables.values()
     unmasked = {f"{table.name}.{column}" for table in tables for column in list_unmasked_columns(table)}
     assert unmasked == listed, f"Add public user text to db/user_text.py, and other text to {UNMASKED.name}"
+
+
+def test_every_field_of_a_proposal_can_be_hidden():
+    forgotten = set(FIELD_SPECS) - set(user_text.WRITTEN["proposal_version"])
+    assert not forgotten, "Add these to _PROPOSAL_TEXT in db/user_text.py, then generate the migration again"
+
+
+def test_every_free_text_of_a_proposal_can_be_redacted_and_corrected():
+    free_texts = set(FIELD_SPECS) - {"title", "location"}
+    assert all(FIELD_SPECS[name].own for name in free_texts), "Give the field's FieldSpec own=True"
+    assert not free_texts - key_types.LONG, "Add these to LONG in disclosure/facts/key_types.py"

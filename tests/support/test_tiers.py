@@ -21,6 +21,8 @@ from support import programs, tiers
         ("voting", "each_database postgres database_specific", "integration"),
         ("faults", "", "integration"),
         ("faults", "each_database postgres", "integration"),
+        ("application", "", "fast"),
+        ("application", "seeded", "integration"),
         ("application", "each_database postgres", "postgres"),
     ],
 )

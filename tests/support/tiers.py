@@ -16,10 +16,10 @@ from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
 TIERS = ("fast", "integration", "postgres")
-INTEGRATION_FOLDERS = {"browser", "demo", "deploy", "faults", "journeys", "migrations", "application"}
+INTEGRATION_FOLDERS = {"browser", "demo", "deploy", "faults", "journeys", "migrations"}
 DATABASE_SPECIFIC_FOLDERS = {"deploy", "faults", "migrations"}
 NEVER_FAST_MARKERS = {"browser", "played", "postgres", "seeded", "slow"}
-CROSS_CUTTING_FOLDERS = INTEGRATION_FOLDERS | {"compat"}
+CROSS_CUTTING_FOLDERS = INTEGRATION_FOLDERS | {"application", "compat"}
 CROSS_CUTTING_MARKERS = {"browser", "postgres"}
 _FILE_MARKERS = re.compile(r"^pytestmark = (\[[^\]#]*|[^\n#]*)", re.MULTILINE)
 

@@ -8,11 +8,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from micro_projects.db import user_text
 from micro_projects.disclosure.masks import rules
 
 DISCUSSED = ("answer", "argument", "comment", "question")
 """The log quotes these posts only in the notice of the deliberation."""
-_PROPOSAL_KEYS = ("title", "problem", "wish", "location", "beneficiaries")
+_PROPOSAL_KEYS = user_text.WRITTEN["proposal_version"]
 _CODE = r"[A-Z][A-Z0-9]*(?:-[A-Z0-9]+)+"
 _FIGURE = re.compile(rf"{_CODE}|¥|\d[,.:]\d|\d ?[年月日票]|通过|入选|同意|表决")  # zh only
 _TITLE_BEFORE = re.compile(rf"({_CODE}) ?[《“]$")  # zh only
