@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import render_template, request, url_for
+from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.discussion import rules
@@ -90,7 +90,9 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
     actor = get_actor_or_none()
     proposal_page = _load_public_proposal_page(code)
-    context = display.build_discussion_context(proposal_page.proposal, actor)
+    context = display.build_discussion_context(
+        proposal_page.proposal, actor, is_joint=proposal_page.has_parts
+    )
     if not context["takes_questions"]:
         form.drop_questions()
     elif display.lacks_committee(proposal_page.proposal, now()):
@@ -132,7 +134,13 @@ def _load_public_proposal_page(code: str) -> ProposalPage:
 @bp.get("/proposals/<code>/discussion/<token>")
 @allow("deliberation.read")
 def thread(code: str, token: str) -> ResponseReturnValue:
-    """Show one comment with its replies."""
+    """Show one comment with its replies. A reply's address leads to its place among them."""
+    post = queries.by_token(token, _load_public_proposal_page(code).proposal.id)
+    if post.parent_id is not None:
+        parent_token, after = queries.locate_reply(post, paging.SIZE)
+        return redirect(
+            url_for("deliberation.thread", code=code, token=parent_token, after=after, _anchor=token)
+        )
     return _render_thread_page(code, token, ReplyForm())
 
 
