@@ -16,6 +16,7 @@ from micro_projects.community.people.models import (
 )
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
+from micro_projects.db.text_search import match_words
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
 from micro_projects.kernel.tuples import unpacks_until
@@ -57,7 +58,7 @@ def search_terms(
 ) -> list[tuple[RoleTerm, Place]]:
     """Return the terms in or below these areas whose holder has this name or login, or that are of `roles`."""
     matches = or_(
-        Person.public_name.icontains(name, autoescape=True),
+        match_words(name, Person.public_name),
         Person.public_name == public_name(name),
         Account.login == name.lower(),
         RoleHolding.role.in_(roles),

@@ -17,6 +17,7 @@ from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.description_queries import apply_description
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.proposal.redacted_text import redact_version
@@ -84,7 +85,8 @@ def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str
     place_id = place.id if place else None
     next_url = ""
     if search_text:
-        rows = imported_queries.search(weights(search_text, "") or {search_text: 1}, kind, place_id)
+        terms = weights(search_text, "") | weights(to_simplified(search_text), "")
+        rows = imported_queries.search(terms or {search_text: 1}, kind, place_id)
     elif paging.after_id() and "imported" not in request.args:
         rows = ()
     else:
