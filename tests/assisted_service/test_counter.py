@@ -127,7 +127,7 @@ def test_worker_finds_resident_and_seconds_on_their_behalf(client, story):
     row = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "proposal.support")).one()
     assert (row.on_behalf_of, row.person_id) == (entry.person_id, story.as_("worker1").id)
     again = client.post(f"{opened.headers['Location']}/second", data={"proposal": proposal.code})
-    assert "已经附议过" in again.get_data(as_text=True)
+    assert again.refusal == "already_seconded"
 
 
 def test_search_reports_multiple_or_no_matches(client, story):

@@ -16,6 +16,7 @@ from micro_projects.community.people.roll import blind_index, search
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Second
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -59,7 +60,7 @@ def test_shared_phone_number_matches_neither_resident(counter: Counter) -> None:
     counter.lives("测试甲", "TEST00000001", here)
     second = counter.lives("测试乙", "TEST00000002", here)
     page = counter.visits.presses("worker1", counter.at, "/second-for", 422, resident=PHONE)
-    assert "多位居民使用该电话" in page.text
+    assert read_refusal(page) == "shared_phone"
     assert counter.seconded() == []
     counter.visits.presses("worker1", page, "/second-for", resident="TEST00000002")
     assert counter.seconded() == [second]
@@ -87,7 +88,10 @@ def test_signature_sheet_is_refused_if_selected_resident_left_roll(counter: Coun
     with begin_write() as now:
         roll_actions.remove_from_roll(counter.founded.actor("worker1", now), place, both[0], "moved", now)
     sheet = f"/c/FT-LH/counter/seconds/{code}"
-    assert "已不在名册中" in counter.visits.sends("worker1", sheet, 409, names="", entry=ticked, enter="1")
+    assert (
+        read_refusal(counter.visits.sends("worker1", sheet, 409, names="", entry=ticked, enter="1"))
+        == "ticked_left"
+    )
     assert counter.seconded() == []
 
 

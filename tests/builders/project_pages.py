@@ -15,6 +15,7 @@ from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.transactions import begin_write
+from support.client import PageText
 
 
 @dataclass
@@ -39,9 +40,10 @@ class ProjectPages:
         html = re.sub(r'<section id="payments">.*?</section>', "", self.opens(who).html, flags=re.DOTALL)
         return f'href="/projects/{self.works.code}{tail}"' in html
 
-    def press(self, who: str, tail: str, status: int = 200, **typed: Any) -> str:
+    def press(self, who: str, tail: str, status: int = 200, **typed: Any) -> PageText:
         """Submit a page's form and return the text of the final page."""
-        return self._visits().presses(who, f"/projects/{self.works.code}{tail}", tail, status, **typed).text
+        page = self._visits().presses(who, f"/projects/{self.works.code}{tail}", tail, status, **typed)
+        return PageText.of(page.text, page)
 
     def letters(self, who: str) -> str:
         """Return a user's inbox."""

@@ -13,7 +13,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.server.scheduler import tick
-from support.client import Client
+from support.client import Client, PageText
 from support.founded import PASSWORD
 
 
@@ -33,11 +33,11 @@ class Visits:
                 assert client.post("/sign-in", data=sent).status_code == 303
         return self._browsers[who]
 
-    def sees(self, who: str, path: str, status: int = 200) -> str:
+    def sees(self, who: str, path: str, status: int = 200) -> PageText:
         """Return a page's text without markup."""
         answer = self.browser(who).get(path)
         assert answer.status_code == status, (who, path, answer.status_code)
-        return re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", answer.get_data(as_text=True)))
+        return PageText.of(re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", answer.text)), answer)
 
     def sends(self, who: str, path: str, status: int = 303, **typed: Any) -> str:
         """Submit a form and return the redirect target or the page's text."""

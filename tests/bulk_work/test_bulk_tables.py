@@ -29,6 +29,7 @@ from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.statements import SIGNED_IN, record_statements
 
 pytestmark = pytest.mark.founded
@@ -101,7 +102,7 @@ def test_refused_row_is_named_and_nothing_is_saved_or_lost(app, seconded):
 def test_stale_unknown_and_missing_rows_are_refused(app, seconded):
     officer = Person(app, "officer")
     stale = officer.open(URL + "screening")
-    assert "尚未勾选" in officer.press(stale, SUBMIT, 422, rows=[]).text
+    assert read_refusal(officer.press(stale, SUBMIT, 422, rows=[])) == "bulk_no_rows"
     assert "X-1不在本表中" in officer.press(stale, SUBMIT, 422, rows=[FIRST, "X-1"]).text
     officer.press(URL + "screening", SUBMIT, rows=FIRST)
     page = officer.press(stale, SUBMIT, 422, **{f"{SECOND}-version": "0"})
@@ -177,7 +178,7 @@ def test_conditions_take_shared_own_and_not_applicable_answers(app, deliberating
     own = f"{SECOND}-consent_document"
     typed |= {f"{own}-party": "committee", f"{own}-who": "业委会"}
     page = worker.press(open_table(worker, "conditions", "/c/FT-LH/2026"), SUBMIT, 422, **typed)
-    assert "未填写签字人" in page.text
+    assert read_refusal(page) == "signer_needed"
     assert (
         "本行已填写文件信息"
         in worker.press(page, SUBMIT, 422, **{f"{FIRST}-consent_document-signed_by": "王"}).text

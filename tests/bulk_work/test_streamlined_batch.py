@@ -22,6 +22,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
 from micro_projects.proposals.conditions.queries import assessments, promise, unmet
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URL = "/bulk/FT-LH-2026/"
@@ -132,7 +133,7 @@ def test_an_ignored_suggestion_delays_nothing_and_a_late_question_voids_the_draf
     drafted = moderator.open(SUMMARY_URL)
     with begin_write() as now:
         ask(batch.as_("resident21"), tea, "officer", "几点开始？", now)
-    assert "草拟的小结不再适用" in moderator.press(drafted, "预览小结", 422).text
+    assert read_refusal(moderator.press(drafted, "预览小结", 422)) == "summary_has_comments"
     assert not moderator.open(SUMMARY_URL).form("/summary").values["text"].strip()
 
 

@@ -17,6 +17,7 @@ from micro_projects.execution.funds.year.queries import find_available, load_yea
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.integrity_checks import findings
 
 pytestmark = pytest.mark.founded
@@ -67,7 +68,10 @@ def test_changed_rules_go_to_the_council_and_cannot_change_the_budget(visits):
     url = "/c/FT-LH/cycles/new?batch_of=2026"
     values = visits.opens("moderator", url).form("", frozenset({"seconders"})).values
     values = {**values, "seconders": "3", "confirm": "1"}
-    assert "共用一份预算" in visits.sends("moderator", url, 422, **values | {"pool": "3000000"})
+    assert (
+        read_refusal(visits.sends("moderator", url, 422, **values | {"pool": "3000000"}))
+        == "year_rule_changed"
+    )
     assert visits.sends("moderator", url, **values) == "/c/FT-LH/2026B2"
     second = queries.cycle("FT-LH", "2026B2")
     assert (second.state, second.pack.seconders) == ("planned", 3)

@@ -165,7 +165,7 @@ def test_a_year_has_one_cycle(client, founded):
     assert plan(client).status_code == 303
     answer = plan(client)
     assert answer.status_code == 409
-    assert "已创建该年度" in answer.get_data(as_text=True)
+    assert answer.refusal == "cycle_exists"
 
 
 @pytest.mark.parametrize("login", ["resident01", "officer", "worker9", "auditor"])

@@ -53,7 +53,7 @@ def test_roll_import_questions_are_answered_in_browser_and_remembered(client, ap
     page = submit(client, upload({"去年": ROWS[:2], "今年": ROWS}), "重新读取", {"需读取的工作表": "今年"})
     page = submit(client, page, "重新读取", {"哪一家": "household"})
     page = submit(client, page, "重新读取", {"13800000002": "13800000001", "需忽略的行": "五"})
-    assert "无法识别行号" in page.text
+    assert page.refusal == "bad_row_numbers"
     page = submit(client, page, "重新读取", {"需忽略的行": "5"})
     page = submit(client, page, "重新读取", {"“户号”为空时": "同上"})
     assert "“今年”第 2、3、4 行：网格“东片”不存在" in page.text

@@ -21,6 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -302,7 +303,7 @@ def test_request_reported_by_contractor_cannot_be_passed_to_it(in_use: ServiceRe
     at, due = f"/matters/{service_request.code}", service_request.due_at
     in_use.pass_days(2)
     response = visits.sends("worker1", f"{at}/pass-on", 409, **{"on-text": "请承接单位修"})
-    assert "承接单位的经办人是该事项的反映人" in response
+    assert read_refusal(response) == "matter_firm_reported"
     assert (in_use.read(service_request).office, in_use.read(service_request).due_at) == ("worker", due)
     assert f"{at}/pass-on" not in visits.opens("worker1", at).html
 

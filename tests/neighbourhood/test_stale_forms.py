@@ -10,6 +10,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.service_requests import reply_actions
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 
 def test_confirming_solved_from_stale_page_is_refused(in_use: ServiceRequestScenario) -> None:
@@ -19,7 +20,7 @@ def test_confirming_solved_from_stale_page_is_refused(in_use: ServiceRequestScen
         in_use.not_solved(in_use.read(service_request)), "contractor1", "不修了，拆掉"
     )
     conflict_page = visits.presses("resident05", stale_page, "/reply", 409, solved="yes")
-    assert "您打开页面后内容已发生变化" in conflict_page.text
+    assert read_refusal(conflict_page) == "changed_since_shown"
     assert "不修了，拆掉" in conflict_page.text
     assert in_use.read(service_request).state == "answered"
     visits.presses("resident05", conflict_page, "/reply", solved="yes")

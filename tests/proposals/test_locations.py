@@ -141,7 +141,7 @@ def test_location_can_be_set_by_map_click_without_javascript(client: Client, sto
     assert "第1网格" in shown
     by_keyboard = client.post(f"{address}/point", data={"x": 0, "y": 0, "width": 288})
     assert by_keyboard.status_code == 422
-    assert "从下方列表中选择网格" in by_keyboard.text
+    assert by_keyboard.refusal == "point_off_map"
     assert client.post(f"{address}/point", data={}).status_code == 422
     assert client.post(f"{address}/point", data={"grid": "FT-LH-G2"}).status_code == 303
     assert client.post(f"{address}/point", data={"off": "1"}).status_code == 303

@@ -32,6 +32,7 @@ from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks, voids
+from support.client import read_refusal
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -111,7 +112,7 @@ def test_paper_objection_is_refused_after_cycle_ends(year: VotingScenario) -> No
     year.to(notice.gate_unconfirmed_at)
     year.pass_days(1)
     assert year.cycle.state == "ended"
-    assert "请按信访来信登记" in visits.letter(notice, year.codes[0], 409)
+    assert read_refusal(visits.letter(notice, year.codes[0], 409)) == "moved_on"
 
 
 def test_cycle_ends_when_all_winners_are_deferred(year: VotingScenario) -> None:

@@ -106,7 +106,7 @@ def test_no_jobs_run_after_clock_jump(
     assert answer.status_code == 503
     assert "clock" in answer.get_data(as_text=True)
     response = client.post("/sign-in", data={"login": "resident01", "password": "wrong"})
-    assert "服务器时钟出现异常跳变" in response.get_data(as_text=True)
+    assert response.refusal == "clock_leapt"
     clock.offset -= by
     assert count_working_beats(machine) == 2, "put right, it goes on by itself"
 

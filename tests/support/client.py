@@ -31,6 +31,18 @@ def read_refusal(body: Any) -> str | None:
     return found[1] if found else None
 
 
+class PageText(str):
+    """A page's text without markup, which still knows the code of its refusal."""
+
+    refusal: str | None = None
+
+    @classmethod
+    def of(cls, text: str, body: Any) -> PageText:
+        page_text = cls(text)
+        page_text.refusal = read_refusal(body)
+        return page_text
+
+
 class _Response(TestResponse, Response):
     refusal = property(read_refusal)
 

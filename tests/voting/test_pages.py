@@ -68,14 +68,14 @@ def test_empty_invalid_and_late_ballots_are_refused_with_choices_kept(
     sign_in("resident01")
     empty = client.post(f"/rounds/{code}/vote", data={})
     assert empty.status_code == 422
-    assert "您尚未选择任何项目" in empty.get_data(as_text=True)
+    assert empty.refusal == "nothing_chosen"
     wrong = client.post(f"/rounds/{code}/ballot", data={"choices": [voting.codes[0], "nonsense"]})
     assert wrong.status_code == 422
     assert "checked" in wrong.get_data(as_text=True)
     voting.clock.move_to(voting.round.closes_at)
     late = client.post(f"/rounds/{code}/ballot", data={"choices": [voting.codes[0]]})
     assert late.status_code == 409
-    assert "投票已截止，这张选票未被计入" in late.get_data(as_text=True)
+    assert late.refusal == "round_closed"
     assert not queries.turnout(voting.round.id)
 
 

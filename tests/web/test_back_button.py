@@ -81,7 +81,7 @@ def test_different_text_from_same_form_creates_one_new_record(
         forms = Page(at, 200, browser.post(at, data=sent).text).forms
         return next(form.values for form in forms if SEEN in form.offered)
 
-    assert "尚未公开" in browser.post(at, data=shown(typed) | {BACK: "1"}).text
+    assert browser.post(at, data=shown(typed) | {BACK: "1"}).refusal == "not_published_yet"
     for topic in ("白天施工", typed["topic"]):
         first = typed | {"topic": topic}
         led = browser.post(at, data=shown(shown(first) | {SEEN: "changed"})).location

@@ -98,7 +98,7 @@ def test_request_without_free_slot_gets_503_with_retry_after(
     client = inside.test_client()
     busy = client.get("/disclosures/QH/0.pdf")
     assert (busy.status_code, busy.headers["Retry-After"]) == (503, str(concurrency_limit.AGAIN_SECONDS))
-    assert "请求较多，暂时无法处理" in busy.get_data(as_text=True)
+    assert busy.refusal == "busy"
     assert client.get("/disclosures/QH/0").status_code == 200  # pages need none
     all_taken.pop().close()
     assert client.get("/disclosures/QH/0.pdf").status_code == 200

@@ -57,7 +57,7 @@ def test_form_submitted_twice_creates_one_record(
         del session["led"]  # pressed twice: the browser never read the first answer
     unread = client.post(NEW, data=form)
     assert (unread.status_code, drafts()) == (409, 1)
-    assert "未重复办理" in unread.text
+    assert unread.refusal == "done_before"
     assert client.post(NEW, data=filled(client)).status_code == 409  # back, drawn anew, and pressed
     assert client.post(NEW, data={**form, "title": "另一件事"}).location != first.location
     clock.forward(SAME)

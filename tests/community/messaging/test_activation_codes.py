@@ -100,7 +100,7 @@ def test_bulk_send_messages_reachable_people_and_leaves_slips_for_rest(client, a
     client.post("/sign-out")
     assert client.post("/activate", data={"code": code}).headers["Location"] == "/activate/password"
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
-    assert "激活码已使用" in client.post("/activate", data={"code": code}).text
+    assert client.post("/activate", data={"code": code}).refusal == "activation_used"
 
 
 def test_bulk_codes_respect_quiet_hours_but_requested_codes_do_not(client, app, residents, provider, clock):
@@ -135,7 +135,7 @@ def test_failed_delivery_is_shown_and_revokes_code(client, app, residents, provi
     page = client.get(f"{AT}/slips").text
     assert "1 人的激活码未送达" in page
     assert "向 1 人发送激活码" in page, "not again to a number that refused"
-    assert "激活码已作废" in client.post("/activate", data={"code": code}).text
+    assert client.post("/activate", data={"code": code}).refusal == "activation_ended"
     assert client.post(f"{AT}/slips/{residents[0].token}").mimetype == "application/pdf"
 
 
@@ -166,7 +166,7 @@ def test_account_recovery_needs_latest_code_sent_to_phone_on_roll(client, app, r
     first = code_in(provider, "13900000001")
     client.post("/register", data=identity)
     send_queued(app)
-    assert "激活码已作废" in client.post("/activate", data={"code": first}).text
+    assert client.post("/activate", data={"code": first}).refusal == "activation_ended"
     client.post("/activate", data={"code": code_in(provider, "13900000001")})
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
     assert client.get("/desk").status_code == 200

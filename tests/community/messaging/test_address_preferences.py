@@ -10,6 +10,7 @@ from builders import counter
 from builders.visitors import Visits
 from micro_projects.community.messaging import adapters, sending
 from micro_projects.community.people import queries as people_queries
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 AT = "/letters/outside"
@@ -29,7 +30,7 @@ def test_preferences_form_saves_and_clears_addresses(visits):
     assert (stored_address("mail"), stored_address("wecom")) == ("five@example.cn", "five")
     visits.presses("resident05", AT, "/outside", channel="mail", wecom="")
     assert (stored_address("mail"), stored_address("wecom")) == ("five@example.cn", None)
-    assert "尚未填写该通知方式所需的地址" in visits.presses("resident05", AT, "/outside", 422, mail="").text
+    assert read_refusal(visits.presses("resident05", AT, "/outside", 422, mail="")) == "no_address"
     assert stored_address("mail") == "five@example.cn"
 
 

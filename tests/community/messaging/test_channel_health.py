@@ -19,6 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.providers import SECRET, run_sender
 from support.voting import VotingScenario
 
@@ -160,7 +161,7 @@ def test_a_failed_announcement_reaches_account_holders_on_paper(visits, cloud, f
 
 
 def test_a_test_message_goes_to_the_administrator_even_at_night(visits, cloud):
-    assert "尚未登记该联系方式" in visits.sends("admin", "/delivery/test", 422, channel="sms")
+    assert read_refusal(visits.sends("admin", "/delivery/test", 422, channel="sms")) == "no_test_address"
     admin = counter.person_of("admin")
     with begin_write():
         keep_secret(admin, "phone", counter.PHONE)

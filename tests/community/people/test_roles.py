@@ -15,6 +15,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -77,7 +78,7 @@ def test_council_role_is_managed_only_through_seats(client, app, founded, clock)
     sign_in(client, "admin")
     refused = give(client, **{"giving-role": "council_member"})
     assert refused.status_code == 409
-    assert "按席位管理" in refused.text
+    assert refused.refusal == "through_seats"
     assert "/c/FT-LH/council" in client.get(AT).text
     with app.app_context():
         from micro_projects.community.people import queries
@@ -86,7 +87,7 @@ def test_council_role_is_managed_only_through_seats(client, app, founded, clock)
         number = next(h.id for h in held if h.login == "council01" and h.role == "council_member")
     end = client.post(f"{AT}/end", data={"ending-holding": str(number), "ending-on": "2026-04-02"})
     assert end.status_code == 409
-    assert "按席位管理" in end.text
+    assert end.refusal == "through_seats"
     with app.app_context():
         assert "council_member" in founded.actor("council01", clock.now()).roles
         assert "council_member" not in founded.actor("resident03", clock.now()).roles
@@ -143,7 +144,7 @@ def test_a_term_is_shortened_never_lengthened(client, app, founded, clock):
     end = {"ending-holding": str(number)}
     longer = client.post(f"{AT}/end", data={**end, "ending-on": "2026-07-01"})
     assert longer.status_code == 409
-    assert "已设有更早的结束日期" in longer.get_data(as_text=True)
+    assert longer.refusal == "ended_already"
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-05-01"}).status_code == 303
 
 
@@ -159,7 +160,7 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
     sign_in(client, "admin")
     unknown = give(client, **{"giving-login": "NEW0000002"})
     assert unknown.status_code == 422
-    assert "未找到该账号或证件号码" in unknown.text
+    assert unknown.refusal == "who_is_it"
     assert give(client, **{"giving-login": "new0000001"}).status_code == 303
     new = {"giving-login": "NEW0000002", "giving-name": "何新来", "giving-phone": "138 0000 0052"}
     assert give(client, **new).status_code == 303
@@ -226,7 +227,7 @@ def test_last_administrator_role_cannot_end_before_successor_starts(visits, foun
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
 
     counter.grant_role(visits, "resident06", "admin", "FT")
-    assert "全区将没有管理员" in ends("2026-03-02", 409)
+    assert read_refusal(ends("2026-03-02", 409)) == "last_administrator"
     counter.grant_role(visits, "resident05", "admin", "QH", from_on="2026-04-01")
     ends("2026-03-31", 409)
     ends("2026-04-01", 303)

@@ -29,6 +29,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.web.i18n.messages import AgendaDue, build_message, translate_message
 from micro_projects.web.pdf import documents
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 
@@ -161,7 +162,7 @@ def test_logo_is_reencoded_kept_and_removed(visits):
 
 def test_a_name_that_would_break_messages_is_refused(visits):
     for name in ("100%满意", "${code}", "{a|b}", "<b>"):
-        assert "名称中不得包含" in visits.sends("admin", "/admin/site", 422, programme=name)
+        assert read_refusal(visits.sends("admin", "/admin/site", 422, programme=name)) == "bad_programme_name"
     assert queries.read_identity().programme == ""
 
 

@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SESSIONS = "/c/FT-LH/sessions"
@@ -64,7 +65,7 @@ def test_empty_assisted_form_is_not_attributed_to_worker(council: Council) -> No
     session = f"/sessions/{council.convene('电梯').code}"
     visits.sends("resident01", f"{SESSIONS}/requirement", by="residents", topic="电梯停运")
     for page, end in ((SESSIONS, "/sign"), (session, "/observe")):
-        assert "未填写委托代办的居民" in visits.presses("worker1", page, end, 422, entry=" ").text
+        assert read_refusal(visits.presses("worker1", page, end, 422, entry=" ")) == "for_whom"
     assert queries.requirement(place, "residents")[1] == 1
     visits.presses("worker1", SESSIONS, "/sign")
     assert queries.requirement(place, "residents")[1] == 2

@@ -66,7 +66,7 @@ def test_each_author_sees_diff_against_own_text(story: Story, client: Client) ->
     assert client.post(address, data={"proposal": second.code}).status_code == 422
     without = client.post(address, data={"proposal": second.code, "agreed": "no"})
     assert without.status_code == 422
-    assert "不同意合并须说明理由" in without.text
+    assert without.refusal == "reason_needed"
     but = client.post(address, data={"proposal": second.code, "agreed": "yes", "reason": "软垫要保留"})
     assert (but.status_code, "不能附带条件" in but.text, "软垫要保留" in but.text) == (422, True, True)
     assert (

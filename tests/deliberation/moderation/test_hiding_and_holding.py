@@ -25,7 +25,7 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
-from support.client import Client
+from support.client import Client, read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 INSULT = "三栋的王某是个无赖"
@@ -114,7 +114,10 @@ def test_rewritten_proposal_returns_without_the_removed_text(story: Story, clien
     proposal = story.submitted(INSULTING)
     url, author = f"/proposals/{proposal.code}", Person(story.app, "resident01")
     hide(story, proposal)
-    assert "正在审核" in author.press(f"{url}/correct", "保存修改", 409, title="清理楼道杂物").html
+    assert (
+        read_refusal(author.press(f"{url}/correct", "保存修改", 409, title="清理楼道杂物"))
+        == "proposal_under_review"
+    )
     decide(story, "moderator2", hidden=True)
     author.press(f"{url}/correct", "保存修改", title="清理楼道杂物")
     assert "清理楼道杂物" not in client.get(url).text

@@ -28,6 +28,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.web.transactions import begin_write
 from support.boards import BOARD
+from support.client import read_refusal
 from support.disclosure_check import faults
 from support.founded import PASSWORD
 
@@ -251,7 +252,7 @@ def test_confirmation_does_not_dismiss_later_tip(d1):
     old = visits.opens("worker1", f"/notices/{d1.code}")
     inspect_board(d1, down=False)
     report_missing(d1, "resident02")
-    assert "内容已发生变化" in visits.presses("worker1", old, "/hangs", 409).text
+    assert read_refusal(visits.presses("worker1", old, "/hangs", 409)) == "changed_since_shown"
     assert "尚未到现场查看" not in visits.presses("worker1", f"/notices/{d1.code}", "/hangs").text
 
 

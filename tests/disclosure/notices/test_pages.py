@@ -21,6 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle as tlog_merkle
 from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -174,7 +175,7 @@ def test_objecting_on_the_web_keeps_what_was_typed(story, client):
     again = client.post(f"/notices/{code}/object", data=form)
     assert again.status_code == 409
     page = again.get_data(as_text=True)
-    assert "已就同一事项提出异议" in page
+    assert read_refusal(page) == "already_open"
     assert "金额算错了，应为一万元" in page
     own = client.get(f"/objections/{code}-O1").get_data(as_text=True)
     assert "金额算错了" in own

@@ -55,7 +55,7 @@ def test_an_extended_notice_names_who_takes_letters_and_takes_effect_without_a_c
     batch.go_to(notice.ends_at + timedelta(hours=11))
     assert list_board_tasks(batch.as_("worker1"), batch.now) == reminder_queries.unconfirmed(batch.now) == []
     assert "/letter-box" not in worker.open(URL).html
-    assert "无须核对" in worker.client.post(f"{URL}/letter-box").text
+    assert worker.client.post(f"{URL}/letter-box").refusal == "no_objection_box"
     assert not published_facts("notice.released")
     batch.go_to(notice.ends_at + timedelta(hours=12))
     assert published_facts("notice.released")

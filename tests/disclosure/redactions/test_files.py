@@ -34,6 +34,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
@@ -218,7 +219,7 @@ def test_redacted_project_photo_is_retained_for_auditor(works: SupervisionScenar
 def test_destroyed_file_marker_is_refused_as_description(works: SupervisionScenario, pages: Visits) -> None:
     sent = {"severity": "note", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg")}
     who, at = works.drawn().seated()[0], f"/findings/new/project/{works.project.code}"
-    assert "尚未填写" in pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)
+    assert read_refusal(pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)) == "no_alt"
 
 
 @pytest.mark.repetition

@@ -10,6 +10,7 @@ import pytest
 from builders.pictures import picture
 from builders.projects import SUPERVISOR, Works
 from builders.visitors import Visits
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -49,7 +50,7 @@ def test_failed_item_is_rectified_and_project_accepted_over_http(works: Works, c
     people, base = UserClient(client), f"/projects/{works.code}/acceptance"
     assert "剩余9项" in people.get(base)
     assert people.as_(SUPERVISOR).get(f"{base}/cosign").count('value="not_applicable"') == 8
-    assert "尚未选择任何一项" in people.post(f"{base}/cosign", 422)
+    assert read_refusal(people.post(f"{base}/cosign", 422)) == "nothing_ticked"
     ticks = {f"item{n}": "passed" for n in works.items("waiting")} | {
         "item1": "failed",
         "item9": "not_applicable",
@@ -57,7 +58,7 @@ def test_failed_item_is_rectified_and_project_accepted_over_http(works: Works, c
     people.post(f"{base}/cosign", **ticks)
     people.get(f"{base}/items/1/fail")
     assert "请填写此项" in people.post(f"{base}/items/1/fail", 422, photo=True, text="")
-    assert "须附照片" in people.post(f"{base}/items/1/fail", 422, text="扶手松动")
+    assert read_refusal(people.post(f"{base}/items/1/fail", 422, text="扶手松动")) == "photo_needed"
     people.post(f"{base}/items/1/fail", photo=True, text="扶手松动", days="3")
     assert works.project.state == "rectifying"
     page = people.as_("contractor1").get(base)

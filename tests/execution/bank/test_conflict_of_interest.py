@@ -16,6 +16,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -36,7 +37,7 @@ def test_conflicted_officer_cannot_mark_payment_unpaid(paid: Bank, tie) -> None:
     with begin_write() as now:
         order_actions.send_order(paid.as_("worker2"), paid.place, order, now)
     at, fields = "/c/FT-LH/bank/orders/1/not-paid", {"payments": [f"{paid.code}-P1"], "reason": "户名不符"}
-    assert "请由另一位财务办理" in visits.sends("worker2", at, 403, **fields)
+    assert read_refusal(visits.sends("worker2", at, 403, **fields)) == "tied_to_firm"
     assert not queries.to_order(paid.place.path)
     visits.sends("finance", at, **fields)
 
@@ -94,7 +95,7 @@ def test_conflicted_officer_cannot_match_repayment(bank: Bank, how: str, tie) ->
     ]
     bank.imported(csv_of([Entry(bank.today(), back.amount, "某人")], Money.yuan(9_000)))
     at = "/c/FT-LH/bank/statements/1/1"
-    assert "请由另一位财务办理" in visits.sends("worker2", at, 403, what=back.key, reason="是这一笔")
+    assert read_refusal(visits.sends("worker2", at, 403, what=back.key, reason="是这一笔")) == "tied_to_firm"
     visits.sends("finance", at, what=back.key, reason="是这一笔")
     with refused("tied_to_firm"), begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line

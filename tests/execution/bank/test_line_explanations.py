@@ -18,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.people import People
 
 if TYPE_CHECKING:
@@ -74,7 +75,10 @@ def test_bulk_explanation_creates_rule_for_future_lines(bank: Bank, client: Clie
     assert "请填写此项" in finance.post(
         explain, 422, lines=both, **EXPLANATION | {"reason": ""}, words="工资"
     )
-    assert "请填写对方户名" in finance.post(explain, 422, lines=both, **EXPLANATION, remember="y", words="")
+    assert (
+        read_refusal(finance.post(explain, 422, lines=both, **EXPLANATION, remember="y", words=""))
+        == "bank_rule_too_wide"
+    )
     assert len(list_undecided_amounts(bank)) == 5
     one_left = finance.post(explain, 422, lines=both[:1], **EXPLANATION, remember="y", words="工资")
     assert "有1笔同类流水未勾选" in one_left

@@ -18,6 +18,7 @@ from micro_projects.execution.bank.statements import review_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.audits.flags.money_queries import find_explained_months
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HERE = "/c/FT-LH/bank"
@@ -61,7 +62,7 @@ def test_explaining_large_line_needs_second_person_and_is_flagged(bank):
     assert "大额流水标注为非项目款：共1条" in leads.text
     assert FLAG in people.sees("auditor", leads.link("/flags/explained"))
     (review,) = pending(bank)
-    assert "不得由本人复核" in people.sends("finance", REVIEWS, 403, reviews=review)
+    assert read_refusal(people.sends("finance", REVIEWS, 403, reviews=review)) == "own_bank_explanation"
     for login in ("worker1", "auditor"):
         people.sends(login, REVIEWS, 403, reviews=review)
 
@@ -127,7 +128,10 @@ def test_rejected_explanation_returns_to_finance_and_rules_skip_it(bank):
     people = import_payments(bank, 18_000)
     rule = {"lines": "1-1", "ground": "fee", "reason": REASON, "remember": "y", "words": "劳务费"}
     people.sends("finance", f"{HERE}/lines/explain", **rule)
-    assert "须填写理由" in people.sends("officer", REVIEWS, 422, reviews=pending(bank), reject=1)
+    assert (
+        read_refusal(people.sends("officer", REVIEWS, 422, reviews=pending(bank), reject=1))
+        == "bank_rejection_needs_reason"
+    )
     people.sends("officer", REVIEWS, reviews=pending(bank), reject=1, reason="收款人不是银行")
     people.sends("finance", f"{HERE}/match")
     assert (pending(bank), unexplained(bank)) == ([], [18_000])

@@ -22,6 +22,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.people import People
 from support.statements import record_statements
 
@@ -360,5 +361,7 @@ def test_stale_form_cannot_undo_newer_match(bank: Bank) -> None:
     decide_latest_line(
         bank, next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
     )
-    assert "内容已发生变化" in visits.presses("finance", tab, "/undo", 409, reason="不是这笔").text
+    assert (
+        read_refusal(visits.presses("finance", tab, "/undo", 409, reason="不是这笔")) == "changed_since_shown"
+    )
     assert undecided(bank) == []

@@ -16,6 +16,7 @@ from builders.project_pages import ProjectPages
 from micro_projects.execution.bank.vouchers.invoice_register import build_row
 from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.kernel.money import Money
+from support.client import read_refusal
 from support.people import People
 from support.plain_sql import assert_sql_rejected
 
@@ -50,7 +51,9 @@ def test_balanced_vouchers_are_exported_once_grant_has_budget_codes(bank: Bank, 
     assert "尚无预算科目" in people.get(PAGE)
     people.get(f"{PAGE}.csv", 409)
 
-    assert "功能分类应为以2开头的7位数字" in people.post(GRANT, 422, **CODES | {"functional": "21203"})
+    assert (
+        read_refusal(people.post(GRANT, 422, **CODES | {"functional": "21203"})) == "not_a_functional_class"
+    )
     people.post(GRANT, **CODES)
     assert "2120399" in people.get(PAGE)
     lines = rows(people)

@@ -23,6 +23,7 @@ from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 if TYPE_CHECKING:
     from builders.project_pages import ProjectPages
@@ -117,7 +118,7 @@ def test_stale_or_no_longer_eligible_representative_change_is_rejected(works: Wo
     visits.presses("finance", seen, "/confirm", 409)
     visits.sends("officer2", f"{PAGE}/confirm", 403)
     works.registered(3)
-    assert "已担任某家单位的经办人" in visits.presses("finance", PAGE, "/confirm", 422).text
+    assert read_refusal(visits.presses("finance", PAGE, "/confirm", 422)) == "speaks_already"
     visits.presses("finance", PAGE, "/decline")
     assert get_representative_id() == works.as_("contractor1").id
 
@@ -128,11 +129,14 @@ def test_conflicted_finance_cannot_decide_representative_change(works: Works, vi
         contractor_actions.register_contractor(works.as_("contractor1"), details, now)
     propose_representative(visits)
     page = visits.opens("finance", PAGE)
-    assert "您与该单位有关联" in page.text
+    assert read_refusal(page) == "speaker_not_apart"
     change = contractor_queries.open_change(queries.contractor(credit(1)).id)
     for step in ("confirm", "decline"):
         assert f"{PAGE}/{step}" not in page.html
-        assert "您与该单位有关联" in visits.sends("finance", f"{PAGE}/{step}", 403, change=change.id)
+        assert (
+            read_refusal(visits.sends("finance", f"{PAGE}/{step}", 403, change=change.id))
+            == "speaker_not_apart"
+        )
     visits.presses("officer", PAGE, "/decline")
 
 
@@ -173,7 +177,10 @@ def test_officer_outside_contractors_project_areas_cannot_change_representative(
     visits = Visits(works.app, works.clock)
     assert 'name="account"' in form.html
     assert 'name="account"' not in visits.opens("worker9", PAGE).html
-    assert "都不在您的辖区" in visits.sends("worker9", PAGE, 403, account="contractor4", reason="换人")
+    assert (
+        read_refusal(visits.sends("worker9", PAGE, 403, account="contractor4", reason="换人"))
+        == "speaker_elsewhere"
+    )
 
 
 def test_new_representative_is_notified_of_failed_inspection(works: Works, pages: ProjectPages) -> None:

@@ -25,6 +25,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.integrity_checks import findings
 from support.voting import VotingScenario
 
@@ -92,7 +93,7 @@ def test_money_committed_before_the_confirmation_is_not_cut(works, people):
     assert "/confirm" not in page.html
     people.sends("district", f"{CUT}/confirm", 409)
     assert "年度资金未变" in people.presses("district", CUT, "/decline").text
-    assert "不能调减" in record_cut(people, "62000.01", 409).html
+    assert read_refusal(record_cut(people, "62000.01", 409)) == "cut_exceeds_free_money"
 
 
 @pytest.mark.each_database

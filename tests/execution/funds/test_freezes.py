@@ -20,6 +20,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.concurrency import run_concurrently
 from support.founded import PASSWORD
 from support.plain_sql import assert_sql_rejected
@@ -198,5 +199,5 @@ def test_stale_form_cannot_decide_newer_unfreeze_request(works: Works, end: str)
     tab = visits.opens("finance", at)
     run_freeze_action(works, "reject_thaw", 1)
     visits.presses("district", f"{at}/thaw", "/thaw", document="另一份文书")
-    assert "内容已发生变化" in visits.presses("finance", tab, end, 409).text
+    assert read_refusal(visits.presses("finance", tab, end, 409)) == "changed_since_shown"
     assert "/lift" not in visits.presses("finance", at, end).html

@@ -88,7 +88,7 @@ def test_imported_project_runs_to_settlement_after_second_person_confirms(works,
     assert URL in sign_in(works, "finance").get("/desk").text
     assert confirm(works, "officer").status_code == 403
     assert confirm(works, signed_on="2026-12-01").status_code == 422
-    assert "须先经区专员复核" in confirm(works, source="own").text
+    assert confirm(works, source="own").refusal == "import_needs_review"
     clear_own_money(works)
     assert confirm(works, source="budget").status_code == 422
     assert confirm(works, retention="3", source="own").status_code == 303

@@ -19,6 +19,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 STRANGER = "远山示例地产有限公司"
 HELD = "发票的购买方不是付款单位"
@@ -123,7 +124,7 @@ def test_contractors_pdf_is_read_compared_and_used_once(bank):
         text in page for text in (invoices.NUMBER, "价税合计为¥1,200.00", "折叠凳", "购买方是付款单位")
     )
     form |= {"number": "7", "amount": "1200", "invoice": (io.BytesIO(pdf + b"\n"), "b.pdf")}
-    assert "已用于项目" in people.sends("contractor1", f"{path}/new", 422, **form)
+    assert read_refusal(people.sends("contractor1", f"{path}/new", 422, **form)) == "invoice_used"
 
 
 @pytest.mark.parametrize(

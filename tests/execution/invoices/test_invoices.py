@@ -22,6 +22,7 @@ from support.work_counter import line_budget
 if TYPE_CHECKING:
     from support.client import Client
 from micro_projects.web.formatting import ZONE
+from support.client import read_refusal
 
 REGISTER = "/c/FT-LH/bank/invoices"
 
@@ -125,7 +126,7 @@ def test_invoice_not_matching_claim_is_rejected(works: Works, client: Client) ->
     own = invoices.xml(seller=credit(1), on=today)
     assert "所填号码为123" in refused(own, number="123")
     assert "价税合计为¥4,000.00，申请金额为¥3,000.00" in refused(own, amount="3000")
-    assert "开票日期或税额" in refused(own, tax="1")
+    assert read_refusal(refused(own, tax="1")) == "invoice_other_details"
     assert "未从该文件中识别出电子发票" in refused(b"<a/>")
     assert queries.payments(works.project.id) == []
     contractor.post(
@@ -135,7 +136,7 @@ def test_invoice_not_matching_claim_is_rejected(works: Works, client: Client) ->
         ),
     )
     second = build_invoice_form(invoices.ofd(credit(1), "1000.00", today), **fields | {"amount": "1000"})
-    assert "已用于项目" in contractor.post(new, 422, **second)
+    assert read_refusal(contractor.post(new, 422, **second)) == "invoice_used"
 
 
 @pytest.mark.founded
@@ -156,7 +157,10 @@ def test_verifier_can_enter_missing_invoice_details(works: Works, client: Client
     payment = f"/projects/{works.code}/payments/1"
     worker = People(client).as_("worker1")
     assert f"{payment}/invoice" in worker.get(payment)
-    assert "晚于今天" in worker.post(f"{payment}/invoice", 422, issued_on="2031-01-01", tax="3")
+    assert (
+        read_refusal(worker.post(f"{payment}/invoice", 422, issued_on="2031-01-01", tax="3"))
+        == "invoice_ahead"
+    )
     awarded = queries.award(works.project.id).at.astimezone(ZONE).date()
     early = worker.post(f"{payment}/invoice", 422, issued_on=str(awarded - timedelta(days=1)), tax="3")
     assert f"早于确定承接单位之日（{awarded.year}年{awarded.month}月{awarded.day}日）" in early
@@ -171,8 +175,8 @@ def test_multiple_invoice_numbers_in_one_request_are_rejected(works: Works, clie
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in ("111,222", "222、111", "222；333"):
-        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
-    assert "已用于项目" in contractor.post(new, 422, number="111，", **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "several_invoices"
+    assert read_refusal(contractor.post(new, 422, number="111，", **typed)) == "invoice_used"
 
 
 @pytest.mark.founded
@@ -181,11 +185,11 @@ def test_extra_text_does_not_bypass_duplicate_invoice_check(works: Works, client
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in (f"{NUMBER} {NUMBER[:-1]}9", f"{NUMBER}/79", f"{NUMBER}-2"):
-        assert "最多20位数字" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "invoice_number_too_long"
     for number in ("12345678 12345679", "12345678／12345679", "12345678和12345679"):
-        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "several_invoices"
     for number in (f"{NUMBER}。", f"号码：{NUMBER}", f"{NUMBER}（尾款）"):
-        assert "已用于项目" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "invoice_used"
     for number in ("044031900111 12345678", "4403191130 12345678", "26442000 00001234 5679"):
         contractor.post(new, number=number, **typed)
 
@@ -201,10 +205,10 @@ def test_duplicate_eight_digit_invoice_is_detected_with_or_without_code(works: W
         "4403191130 No.87654321",
         "87654321号",
     ):
-        assert "已用于项目" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "invoice_used"
     contractor.post(new, number="00001111", **typed)
     for number in ("00001111。", "044031900111/00001111"):
-        assert "已用于项目" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "invoice_used"
     for number in ("044031900111/87654321", "SJ00001111"):
         contractor.post(new, number=number, **typed)
 
@@ -216,9 +220,9 @@ def test_date_serial_invoice_number_is_accepted_but_range_is_rejected(works: Wor
     for number in ("20260302-00000001", "20260303-00000001"):
         contractor.post(new, number=number, **typed)
     for number in ("20260302-00000001", "2026030200000001", "No.20260302-00000001号"):
-        assert "已用于项目" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "invoice_used"
     for number in ("20260302-20260305", "12345678-12345679", "20260302/00000002", "20261302-00000001"):
-        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
+        assert read_refusal(contractor.post(new, 422, number=number, **typed)) == "several_invoices"
 
 
 @pytest.mark.founded

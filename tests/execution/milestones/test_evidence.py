@@ -18,6 +18,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries
+from support.client import read_refusal
 from support.people import People
 
 if TYPE_CHECKING:
@@ -60,7 +61,10 @@ def test_uploaded_evidence_becomes_public_when_milestone_is_submitted(works: Wor
     works.to_execution()
     people, base = People(client), f"/projects/{works.code}/milestones/1"
     people.as_("contractor1").get(f"{base}/deliver")
-    assert "手机号码" in people.post(f"{base}/files", 422, file=(BytesIO(PDF), "a.pdf"), alt="找13800138000")
+    assert (
+        read_refusal(people.post(f"{base}/files", 422, file=(BytesIO(PDF), "a.pdf"), alt="找13800138000"))
+        == "public_contact"
+    )
     upload_evidence(people, base, "扶手", photo(taken="2026:04:03 14:02:11", spot=True), spot="y")
     upload_evidence(people, base, "路面", photo(60, spot=True))
     upload_evidence(people, base, "多余的", photo(90))

@@ -383,7 +383,7 @@ def test_upheld_bidder_objection_cancels_award(works: Works, client: Client) -> 
     assert "异议成立，取消中选" in client.get(base).get_data(as_text=True)
     signed_in("officer")
     chosen = {"contractor": get_contractor_id(works, "contractor1"), "reason": "还是它"}
-    assert "不得再次选定" in client.post(f"/projects/{works.code}/award", data=chosen).get_data(as_text=True)
+    assert client.post(f"/projects/{works.code}/award", data=chosen).refusal == "award_fell"
     chosen = {"contractor": get_contractor_id(works, "contractor2"), "reason": "第二低，有资质"}
     assert client.post(f"/projects/{works.code}/award", data=chosen).status_code == 303
     award = queries.award(works.project.id)

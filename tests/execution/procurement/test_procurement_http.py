@@ -13,6 +13,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.preview import BACK, SEEN
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -58,7 +59,10 @@ def test_contractor_registers_then_submits_replaces_and_withdraws_quotation(
     post(client, "/contractor", credit_code=credit(1), **registration)
     assert "孟晓棠" in page(client, "/contractor")
     assert "请填写此项" in post(client, f"{base}/quote", 422, amount="9000")
-    assert "手机号码" in post(client, f"{base}/quote", 422, amount="9000", days="20", text="找13800138000")
+    assert (
+        read_refusal(post(client, f"{base}/quote", 422, amount="9000", days="20", text="找13800138000"))
+        == "public_contact"
+    )
     post(client, f"{base}/quote", 200, amount="9000", days="20", text="含安装")
     quoted = page(client, f"{base}/quote")
     assert "已提交的报价" in quoted
@@ -108,9 +112,9 @@ def test_replayed_quotation_form_is_rejected(works: Works, client: Client) -> No
     sign_in(client, "contractor1")
     client.confirms = False
     post(client, quote, 200, **old)
-    assert "本次提交未受理" in post(client, quote, 409, **old)
+    assert read_refusal(post(client, quote, 409, **old)) == "quoted_meanwhile"
     post(client, f"{quote}/withdraw", **{SEEN: ""})
-    assert "本次提交未受理" in post(client, quote, 409, **old)
+    assert read_refusal(post(client, quote, 409, **old)) == "quoted_meanwhile"
 
 
 def test_bidders_and_amounts_are_hidden_until_opening_time(works: Works, client: Client) -> None:
@@ -165,7 +169,7 @@ def test_contract_form_is_prefilled_and_printable_before_signing(works: Works, c
     rows = {f"milestones-0-{name}": value for name, value in milestone_fields.items()}
     printed = client.post(f"{base}/contract/text", data={**typed, **rows})
     assert printed.data.startswith(b"%PDF")
-    assert "合同信息不完整" in post(client, f"{base}/contract/text", 422, number="HT-1")
+    assert read_refusal(post(client, f"{base}/contract/text", 422, number="HT-1")) == "not_filled_in"
     assert queries.contract(works.project.id) is None
     for wrong in ("2025-06-01", "2026-11-01"):  # two contracts far enough apart would not look split
         assert "请核对日期" in post(client, f"{base}/contract", 422, **typed | {"signed_on": wrong}, **rows)
@@ -182,7 +186,7 @@ def test_scope_reduction_requires_council_vote(works: Works, client: Client) -> 
     base = f"/projects/{works.code}"
     sign_in(client, "worker1")
     assert f"{base}/rescope" in page(client, f"{base}/procurement")
-    assert "未填写任何变更内容" in post(client, f"{base}/rescope", 422, reason="太贵")
+    assert read_refusal(post(client, f"{base}/rescope", 422, reason="太贵")) == "nothing_varied"
     post(client, f"{base}/rescope", scope="y", reason="改为三张，加固地基")
     assert "改为三张" in page(client, f"{base}/procurement")
     sign_in(client, "officer")

@@ -9,6 +9,7 @@ from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.execution.project import queries
 from micro_projects.web.preview import SEEN
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WRITTEN = "地下发现燃气管线，要等燃气公司迁改"
@@ -24,7 +25,7 @@ def test_stale_form_error_preserves_input(works: Works, visits: Visits) -> None:
     tab = visits.opens("officer", at)
     works.verified(1, 2).asked_to_accept()
     page = visits.presses("officer", tab, "/replace", 409, reason=WRITTEN, fault="nobody")
-    assert "当前无法办理" in page.text
+    assert read_refusal(page) == "wrong_state"
     assert WRITTEN in page.html
     assert "未保存" not in visits.sees("officer", at, 409)
 
@@ -38,7 +39,7 @@ def test_competing_variation_is_rejected_and_resubmission_is_idempotent(works: W
     sent = next(form for form in shown.forms if SEEN in form.offered).values
     led = visits.sends("worker1", at, **sent)
     page = visits.presses("worker2", second, "/vary", 409, reason=WRITTEN, **typed)
-    assert "已有一项变更正在办理" in page.text
+    assert read_refusal(page) == "variation_open"
     assert WRITTEN in page.html
     assert visits.sends("worker1", at, **sent) == led
 
@@ -48,7 +49,7 @@ def test_confirming_decided_variation_reports_none_pending(pages: ProjectPages, 
     pages.vary(100)
     tab = visits.opens("officer", at)
     pages.press("officer", "/variation")
-    assert "没有待确认的变更" in visits.presses("officer", tab, "/variation", 404).text
+    assert read_refusal(visits.presses("officer", tab, "/variation", 404)) == "no_such_part"
 
 
 def test_late_quotation_withdrawal_gets_accurate_error(works: Works, visits: Visits) -> None:

@@ -17,6 +17,7 @@ from micro_projects.execution.providers import actions as provider_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.integrity_checks import findings
 from support.task_lists import find_task_lines
 from support.terms import takes_office
@@ -63,7 +64,7 @@ def test_inviter_gets_no_code_and_is_published_with_the_quotations(works, forms)
             "phone": f"0000-300010{number}",
         }
         page = officer.submit("/contractors/invite", social="y", **details)
-        assert "激活码不得交给该单位的邀请人" in page.text
+        assert read_refusal(page) == "own_invitation"
         db.session.rollback()
         contractor = award_queries.contractor(page.path.split("/")[2])
         with refused("own_invitation"), begin_write() as now:

@@ -22,6 +22,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ACCOUNT = "4000020109200077"
@@ -96,7 +97,7 @@ def test_refused_account_returns_the_claim_and_the_next_is_paid_only_by_transfer
         works.founded.place().unused_features = "bank"
     check = claim_and_accept(forms)
     finance = forms.sign_in("finance")
-    assert "报销人填写的账号有误" in finance.tries(check, called="0000-1", heard=OTHER_ACCOUNT).errors
+    assert read_refusal(finance.tries(check, called="0000-1", heard=OTHER_ACCOUNT)) == "heard_other_seller"
     assert "报销人和审计员可以看到" in finance.get(f"{check}/refuse").text
     assert "报销单须先退回" in finance.submit(f"{check}/refuse", reason="商家报的账号不同。").text
     take_step(works, "finance", "payment.return", reason="账号不对。")

@@ -12,6 +12,7 @@ from builders.projects import Works, credit
 from micro_projects.execution.contractors import performance_records
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project import queries
+from support.client import read_refusal
 from support.people import People
 
 if TYPE_CHECKING:
@@ -83,7 +84,7 @@ def test_third_party_repair_is_paid_from_retention(works: Works, client: Client)
         order[name] = choices(form, name)[-1]
     assert "最多保留两位小数" in people.post(f"{base}/warranty/mend", 422, **order)
     order["amount"] = "100"
-    assert "前自行修复" in people.post(f"{base}/warranty/mend", 409, **order)
+    assert read_refusal(people.post(f"{base}/warranty/mend", 409, **order)) == "contractor_has_time"
     works.pass_days(20)
     assert "质保金可用余额仅" in people.as_("officer").post(
         f"{base}/warranty/mend", 422, **order | {"amount": "301"}

@@ -25,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.statements import record_statements
 
 if TYPE_CHECKING:
@@ -117,7 +118,7 @@ def test_staff_tied_to_repair_contractor_cannot_verify_or_pay(
     assert not pages.offers(who, "/payments/4")
     assert ("另行登记一位" in pages.letters("admin")) is (who == "finance")
     assert f"/payments/4/{step}" not in pages.opens(who, "/payments/4").html
-    assert "您与代修单位存在关联" in submit_payment_step(works, who, step, status=403)
+    assert read_refusal(submit_payment_step(works, who, step, status=403)) == "tied_to_mender"
 
 
 def test_repair_cannot_be_paid_from_another_contracts_retention(works: Works, pages: ProjectPages) -> None:
@@ -174,7 +175,7 @@ def test_repair_invoice_cannot_predate_repair_order(works: Works, pages: Project
     request_repair_payment(pages, 2, 100)
     path, visits = f"/projects/{works.code}/payments/4/invoice", Visits(works.app, works.clock)
     early = visits.sends("worker1", path, 422, issued_on=str(works.today() - timedelta(days=1)), tax="3")
-    assert "早于委托该单位代修之日" in early
+    assert read_refusal(early) == "invoice_before_mending"
     visits.sends("worker1", path, 303, issued_on=str(works.today()), tax="3")
 
 

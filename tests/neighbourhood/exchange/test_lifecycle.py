@@ -24,6 +24,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.neighbourhood.exchange import queries
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
@@ -201,8 +202,14 @@ def test_agreement_is_validated_and_can_be_declined_expire_or_be_ended(visits: V
     }
     until = {"until_on": (today + timedelta(days=90)).isoformat()}
     new = "/c/FT-LH/partners/new"
-    assert "协议期限有误" in visits.sends("committee", new, 422, **typed, until_on=today.isoformat())
-    assert "该账号不存在" in visits.sends("committee", new, 422, **typed | {"login": "nobody"}, **until)
+    assert (
+        read_refusal(visits.sends("committee", new, 422, **typed, until_on=today.isoformat()))
+        == "partner_term"
+    )
+    assert (
+        read_refusal(visits.sends("committee", new, 422, **typed | {"login": "nobody"}, **until))
+        == "no_account"
+    )
     visits.sends("resident05", new, 403, **typed, **until)
     first = visits.sends("committee", new, **typed, **until)
     visits.sends("contractor1", f"{first}/sign", 404)
@@ -273,7 +280,7 @@ def test_offer_and_need_can_be_withdrawn(visits: Visits) -> None:
     page = visits.presses("contractor1", partner_url, "/offers", category="care", text="每月理发两次")
     stale, taking = visits.opens("contractor1", partner_url), visits.opens("contractor1", url)
     assert "尚未登记资源" in visits.presses("contractor1", page, "/withdraw").text
-    assert "不存在或已撤回" in visits.presses("contractor1", stale, "/withdraw", 422).text
+    assert read_refusal(visits.presses("contractor1", stale, "/withdraw", 422)) == "no_offer"
     assert "/withdraw" not in taking.html
     visits.sends("contractor1", f"{url}/withdraw", 403)
     assert "居民撤回" in visits.presses("resident05", url, "/withdraw").text
@@ -300,7 +307,7 @@ def test_need_of_resident_removed_from_roll_cannot_become_proposal(visits: Visit
         roll_actions.remove_from_roll(worker, place, entry, "迁出本社区", now)
         if people_queries.entry_of(worker.id) is None:
             enrol(place.id, None, worker.id, "9-101", now)  # who could propose in their own name
-    assert "不在本社区名册上" in visits.sends("worker1", f"{url}/propose", 409)
+    assert read_refusal(visits.sends("worker1", f"{url}/propose", 409)) == "need_left_the_roll"
     assert not any(form.action.endswith("/propose") for form in visits.opens("worker1", url).forms)
 
 
@@ -327,7 +334,7 @@ def test_partner_cannot_offer_or_claim_before_agreement_starts(visits: Visits) -
     url = create_listed_need(visits)
     assert "免费磨刀" not in visits.sees("", "/c/FT-LH/exchange")
     assert "代表我单位认领" not in visits.sees("contractor1", url)
-    assert "请自开始之日起办理" in visits.sends("contractor1", f"{url}/take", 403)
+    assert read_refusal(visits.sends("contractor1", f"{url}/take", 403)) == "partner_not_in_force"
     assert NEED_TEXT not in visits.sees("contractor1", url)
     visits.days(5)
     assert "免费磨刀" in visits.sees("", "/c/FT-LH/exchange")

@@ -20,6 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.integration
 
@@ -123,8 +124,14 @@ def test_party_can_report_agreement_as_unfulfilled(visits: Visits) -> None:
 
 def test_mediation_invitation_can_be_declined_expires_and_refuses_wrong_code(visits: Visits) -> None:
     url, code = request_mediation(visits)
-    assert "您自己的邀请码" in visits.sends("resident01", "/private", 422, code=code, willing="yes")
-    assert "邀请码不存在" in visits.sends("resident05", "/private", 422, code="AAAA", willing="yes")
+    assert (
+        read_refusal(visits.sends("resident01", "/private", 422, code=code, willing="yes"))
+        == "mediation_own_code"
+    )
+    assert (
+        read_refusal(visits.sends("resident05", "/private", 422, code="AAAA", willing="yes"))
+        == "mediation_code"
+    )
     visits.sends("resident05", "/private", code=code, willing="no")
     assert "对方不愿意调解" in visits.sees("resident01", url)
     visits.sees("resident05", url, 404)  # who does not take part reads nothing
@@ -226,7 +233,7 @@ def test_accepting_mediator_from_stale_page_is_refused(visits: Visits) -> None:
     old = visits.opens("resident01", url)
     visits.sends("resident05", f"{url}/mediator", answer="no")
     conflict_page = visits.presses("resident01", old, "/mediator", 409, answer="yes")
-    assert "内容已发生变化" in conflict_page.text
+    assert read_refusal(conflict_page) == "changed_since_shown"
     assert "您已回答" in visits.presses("resident01", conflict_page, "/mediator", answer="yes").text
 
 
@@ -242,7 +249,7 @@ def test_signing_agreement_from_stale_page_is_refused(visits: Visits) -> None:
         find_mediator(visits, url), f"{url}/agreement", **until, **{"as-text": "楼下出钱给楼上铺地毯"}
     )
     conflict_page = visits.presses("resident01", old, "/answer", 409, answer="yes")
-    assert "内容已发生变化" in conflict_page.text
+    assert read_refusal(conflict_page) == "changed_since_shown"
     assert "铺地毯" in conflict_page.text
     assert "您已回答" in visits.presses("resident01", conflict_page, "/answer", answer="yes").text
 

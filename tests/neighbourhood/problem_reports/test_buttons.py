@@ -17,6 +17,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.rules import ASK_AGAIN, PER_ADDRESS
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -31,7 +32,10 @@ def test_staff_can_request_help_categorise_and_escalate_report(here: Neighbourho
     url = f"/matters/{report.code}"
     for nothing_chosen in ("/sort", "/help"):
         assert "请选择一项" in visits.presses("worker1", url, nothing_chosen, 422).text
-    assert "没有可协办的人员" in visits.presses("worker1", url, "/help", 409, **{"help-office": "grid"}).text
+    assert (
+        read_refusal(visits.presses("worker1", url, "/help", 409, **{"help-office": "grid"}))
+        == "matter_nobody_there"
+    )
     assert "邀请协办" in visits.presses("worker1", url, "/help", **{"help-office": "district"}).text
     assert "请您协办" in visits.sees("district", "/letters")
     visits.presses("district", url, "/part", 422)
@@ -43,7 +47,7 @@ def test_staff_can_request_help_categorise_and_escalate_report(here: Neighbourho
     assert page.heading == "路灯不亮（第2网格）"
     assert "已确定问题类型社区工作者" in page.text  # who sorted it, not whose it is now
     late = visits.presses("worker1", stale, "/return", 403, **{"back-text": "不是我们的灯"})
-    assert "不由您办理" in late.text
+    assert read_refusal(late) == "matter_not_yours"
     assert "不是我们的灯" in late.text
     visits.presses("officer", url, "/return", **{"back-text": "是高压线"})
     assert here.read(report).office == "district"
@@ -251,6 +255,9 @@ def test_merging_or_joining_report_is_refused_if_no_handler_remains(
     for worker in ("worker2", "worker3"):
         visits.sends(worker, f"{url}/also")
     own = here.trouble("那个东西还在", "worker1")
-    assert "导致无人能够答复" in visits.sends("worker2", f"/matters/{own.code}/join", 409, other=held.code)
-    assert "导致无人能够答复" in visits.sends("worker1", f"{url}/also", 409)
+    assert (
+        read_refusal(visits.sends("worker2", f"/matters/{own.code}/join", 409, other=held.code))
+        == "matter_nobody_left"
+    )
+    assert read_refusal(visits.sends("worker1", f"{url}/also", 409)) == "matter_nobody_left"
     assert here.answer(held, "worker1").state == "answered"

@@ -15,6 +15,7 @@ from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.duty_lists.models import ServiceRating
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 FORM = "/c/FT-LH/matters/new"
@@ -99,7 +100,7 @@ def test_duty_list_import_validates_rows_and_publishes_new_version(here: Neighbo
     assert "只能填写：网格、社区、街道、区" in text(wrong)
     assert "1至60" in text(wrong)
     twice = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n" * 2})
-    assert "在表格中重复出现" in text(twice)
+    assert read_refusal(text(twice)) == "list_twice"
     good = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n"})
     assert good.status_code == 303
     page = text(client.get("/c/FT-LH/duties"))

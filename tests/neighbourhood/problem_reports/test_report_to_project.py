@@ -23,6 +23,7 @@ from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.supervision.evaluations import hookspecs as evaluation_hookspecs
 from micro_projects.web.preview import SEEN
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -114,7 +115,7 @@ def test_costly_report_without_proposal_escalates_after_four_weeks(here: Neighbo
     report = create_costly_report(here, client)
     refused = signed_in(client, "resident05").post(f"/matters/{report.code}/propose")
     assert refused.status_code == 409  # no cycle collects proposals
-    assert "尚未征集提案" in text(refused)
+    assert read_refusal(text(refused)) == "matter_no_cycle"
     here.clock.forward(timedelta(days=1))
     assert here.read(report).state == "costly"
     here.pass_days(28)

@@ -38,6 +38,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URGENT_FIELDS = {
@@ -113,7 +114,7 @@ def test_unratified_urgent_project_is_shown_on_home_page_and_blocks_new_ones(
     other = here.trouble("路灯不亮")
     again = client.post(f"/matters/{other.code}/urgent", data=URGENT_FIELDS)
     assert again.status_code == 409
-    assert "不得再应急立项" in text(again)
+    assert read_refusal(text(again)) == "urgent_not_ratified"
     assert "化粪池外溢" in text(again)
 
 
@@ -145,7 +146,7 @@ def test_urgent_order_requires_officer_and_sufficient_reserve(here: Neighbourhoo
     address = f"/matters/{report.code}/urgent"
     dear = signed_in(client, "officer").post(address, data={**URGENT_FIELDS, "urgent-estimate": "150000"})
     assert dear.status_code == 409
-    assert "应急预备金余额为" in text(dear)
+    assert read_refusal(text(dear)) == "urgent_too_dear"
     assert signed_in(client, "worker1").post(address, data=URGENT_FIELDS).status_code == 403
     assert queries.by_code(report.code).state == "dispatched"
 
@@ -231,7 +232,7 @@ def test_urgent_order_rejected_by_council_during_notice_is_not_funded(here: Neig
 def test_paper_objection_is_refused_after_urgent_project_is_created(here: Neighbourhood, client) -> None:
     _, proposal, visits = urgent_order_on_notice(here, client)
     here.pass_days(8)
-    assert "请按信访来信登记" in visits.letter(latest_notice(proposal, "E8"), proposal.code, 409)
+    assert read_refusal(visits.letter(latest_notice(proposal, "E8"), proposal.code, 409)) == "moved_on"
     sentences = [e.sentence for e in log_queries.entries_of(here.cycle.ref) if e.kind == "notice.unconfirmed"]
     assert sentences[-1].endswith("之后找到的来信按信访来信答复。")
 
@@ -281,7 +282,7 @@ def test_urgent_orders_on_notice_count_against_reserve(here: Neighbourhood, clie
     order_urgent_project(here, client, **dear)
     again = client.post(f"/matters/{here.trouble('路灯不亮').code}/urgent", data={**URGENT_FIELDS, **dear})
     assert again.status_code == 409
-    assert "应急预备金余额为" in text(again)
+    assert read_refusal(text(again)) == "urgent_too_dear"
 
 
 def test_urgency_reason_is_public_for_report_previously_marked_costly(here: Neighbourhood, client) -> None:

@@ -33,6 +33,7 @@ from micro_projects.verification.verifying.checks.gate import _check_urgent_paym
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.integrity_checks import findings
 
 pytestmark = pytest.mark.integration
@@ -192,7 +193,7 @@ def test_request_must_fit_the_reserve_and_can_be_declined(here):
     here.begin(replace(RULES, urgent_start=True))
     url, visits = f"/matters/{here.trouble(BURST).code}", Objecting(here)
     too_dear = REQUEST | {"urgent-estimate": "150000"}
-    assert "应急预备金余额为" in visits.presses("worker1", url, "/request", 409, **too_dear).text
+    assert read_refusal(visits.presses("worker1", url, "/request", 409, **too_dear)) == "urgent_too_dear"
     visits.presses("worker1", url, "/request", **REQUEST)
     page = visits.presses("officer", url, "/decline", **{"decline-text": "水务公司已经到场"})
     assert "不按应急办：水务公司已经到场" in page.text

@@ -250,7 +250,7 @@ def test_condition_pages_record_withdraw_and_show_commitments(story: Story, clie
     again = client.post(f"{url}/conditions/consent", data=filled)
     assert again.status_code == 422
     assert "三号院业委会" in again.text
-    assert "须附盖章或签字的文件" in again.text
+    assert again.refusal == "document_needed"
     document = {"document": (BytesIO(picture(proposal.code, 1)), "a.jpg")}
     assert client.post(f"{url}/conditions/consent", data={**filled, **document}).status_code == 303
     document = {"document": (BytesIO(picture(proposal.code, 2)), "b.jpg")}

@@ -189,6 +189,6 @@ def test_risk_form_validates_input_and_high_risk_requires_hearing(story: Story, 
     assert "白天施工" in page
     refused_ = client.post(f"{here}/confirm")
     assert refused_.status_code in (409, 422)
-    assert "听证会" in refused_.text
+    assert refused_.refusal == "hearing_needed"
     assert "三号楼住户" in client.get(f"{here}/assess").text
     assert "下方已填写风险" not in client.post(f"{here}/assess", data=denied).text  # the form began with them

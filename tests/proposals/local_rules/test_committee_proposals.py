@@ -8,6 +8,7 @@ from micro_projects.community.people.actions import add_role_holding
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -37,11 +38,14 @@ def test_proposal_is_labelled_skips_seconding_and_belongs_to_every_member(batch,
 
 def test_others_cannot_use_the_committees_name(batch):
     for login in ("resident01", "worker1"):
-        assert "不能以居委会的名义" in batch.propose_as_committee(login, 422)
+        assert read_refusal(batch.propose_as_committee(login, 422)) == "not_for_committee"
 
 
 def test_earlier_rules_allow_no_committee_proposal(app, clock, founded, inside):
-    assert "不能以居委会的名义" in LocalBatch(app, clock, founded).begin().propose_as_committee(status=422)
+    assert (
+        read_refusal(LocalBatch(app, clock, founded).begin().propose_as_committee(status=422))
+        == "not_for_committee"
+    )
 
 
 def test_pooled_proposal_enters_the_next_batch_without_seconders(batch):

@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions import actions, rules
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.client import Client
+from support.client import Client, read_refusal
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
@@ -206,7 +206,7 @@ def test_proposal_of_author_removed_from_roll_cannot_be_carried_over(story: Stor
     opened(story.founded, story.now, year=2027)
     story.pass_days(14)
     visits, address = Visits(story.app, story.clock), f"/proposals/{proposal.code}"
-    assert "不在本社区的名册上" in visits.sends("worker1", f"{address}/carry", 422)
+    assert read_refusal(visits.sends("worker1", f"{address}/carry", 422)) == "not_listed"
     assert f"{address}/carry" not in visits.opens("worker1", address).html
     assert not db.session.scalars(db.select(Notification).filter_by(msgid=notifications.TO_CARRY)).all()
 

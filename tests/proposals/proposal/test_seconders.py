@@ -13,6 +13,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 
@@ -30,11 +31,14 @@ def test_reenrolled_resident_cannot_second_same_proposal_again(story: Story) -> 
     visits, code = Visits(story.app, story.clock), story.submitted().code
     visits.presses("resident10", f"/proposals/{code}", "/second")
     entry = remove_and_reenrol(story, "resident10").code
-    assert "已经附议过" in visits.sends("resident10", f"/proposals/{code}/second", 409)
+    assert read_refusal(visits.sends("resident10", f"/proposals/{code}/second", 409)) == "already_seconded"
     assert "您已经附议过" in visits.sees("resident10", f"/proposals/{code}")
     assert "附议：" not in visits.sees("worker1", f"/c/FT-LH/counter/{entry}")
     sheet = f"/c/FT-LH/counter/seconds/{code}"
-    assert "已经附议过" in visits.sends("worker1", sheet, 409, names="", entry=entry, enter="1")
+    assert (
+        read_refusal(visits.sends("worker1", sheet, 409, names="", entry=entry, enter="1"))
+        == "already_seconded"
+    )
     counter.refresh_session()
     assert queries.by_code(code).seconds == 1
 

@@ -12,6 +12,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal import queries
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 NEW, CODE = "/c/FT-LH/2026/proposals/new", "FT-LH-2026-001"
@@ -84,7 +85,7 @@ def test_screening_fills_in_kind_and_estimate_left_blank_by_author(story, visits
     url, decision = f"{PAGE}/screening", {"passed": "yes", "reason": "要件齐全"}
     visits.presses("worker1", url, "/prepare", note="已核对", kind="goods")
     visits.sends("resident01", f"{PAGE}/correct", **SHORT | {"title": TEXT.title + "吧"}, kind="goods")
-    assert "目前仍为空" in visits.sends("officer", url, 422, **decision)
+    assert read_refusal(visits.sends("officer", url, 422, **decision)) == "open_fields"
     assert "上限" in visits.sends("officer", url, 422, **decision, estimate="900万")
     visits.sends("officer", url, **decision, estimate="五千", kind="works")
     proposal = queries.by_code(CODE)

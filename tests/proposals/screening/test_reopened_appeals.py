@@ -23,6 +23,7 @@ from micro_projects.proposals.screening import actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.notifications import count_notifications
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -131,7 +132,7 @@ def test_timely_paper_objection_to_proposal_notice_is_accepted_until_cycle_ends(
     visits.sends("worker2", f"{at}/withdraw")
     advance_to(story, story.now)
     assert story.cycle.state == "ended"
-    assert "请按信访来信登记" in visits.letter(notice, "procedure", 409)
+    assert read_refusal(visits.letter(notice, "procedure", 409)) == "moved_on"
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])

@@ -18,6 +18,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits import queries
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -36,7 +37,7 @@ def test_district_audit_hearing_includes_lower_offices_and_waits_for_deadline(
         assert "提出书面意见" in visits.sees(who, "/desk")
         visits.presses(who, at, "/respond", text=f"{who}不同意")
     assert "拆分了合同" not in visits.sees("resident05", at)
-    assert "各社区均可答复" in visits.presses("auditor", at, "/report", 409, report="拆分了").text
+    assert read_refusal(visits.presses("auditor", at, "/report", 409, report="拆分了")) == "still_hearing"
     assert "征求意见中" in visits.sees("auditor", "/desk")
     works.pass_days(20)
     page = Visits(works.app, works.clock).presses("auditor", at, "/report", report="拆分了")

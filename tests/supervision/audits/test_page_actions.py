@@ -14,6 +14,7 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.supervision.audits import queries, sample_actions
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -33,10 +34,10 @@ def test_withdrawn_draft_report_needs_a_new_hearing(works: SupervisionScenario) 
     assert page.form("/hear").values["draft"].strip() == "初稿：没有问题"
     assert "报告草稿已收回" in visits.sees("worker1", "/letters")
     late = visits.presses("worker1", stale, "/respond", 409, text="我也同意")
-    assert "当前没有正在征求意见的报告草稿" in late.text
+    assert read_refusal(late) == "not_running"
     assert "我也同意" in late.text
     visits.presses("auditor", page, "/hear", draft="二稿：合同拆分了")
-    assert "尚未提交书面意见" in visits.presses("auditor", at, "/report", 409, report="合同拆分了").text
+    assert read_refusal(visits.presses("auditor", at, "/report", 409, report="合同拆分了")) == "still_hearing"
     visits.presses("officer", at, "/respond", text="不同意二稿")
     assert "报告已公开" in visits.presses("auditor", at, "/report", report="合同拆分了").text
 
@@ -82,7 +83,7 @@ def test_contracts_sharing_a_number_are_sampled_and_reported_separately(works: S
 
 def test_extending_and_abandoning_an_audit_are_disclosed(works: SupervisionScenario) -> None:
     visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
-    assert "只能延长" in visits.presses("auditor", at, "/extend", 422, ends=day(works, 30)).text
+    assert read_refusal(visits.presses("auditor", at, "/extend", 422, ends=day(works, 30))) == "only_longer"
     visits.presses("auditor", at, "/hear", draft="初稿")
     assert "6月14日" in visits.presses("auditor", at, "/extend", ends=day(works, 90)).text
     assert "ends_at" in read_latest_log_part("audit.extended", "facts")
@@ -113,7 +114,7 @@ def test_follow_up_forms_and_reminders_are_separate_per_finding(works: Supervisi
     assert visits.presses("auditor", at, second, 422, due=day(works, 0)).text.count("须晚于今天") == 1
     for target in (first, second):
         visits.presses("auditor", at, target, due=day(works, 1))
-    assert "已安排后续检查" in visits.presses("auditor", stale, first, 409, due=day(works, 2)).text
+    assert read_refusal(visits.presses("auditor", stale, first, 409, due=day(works, 2))) == "follow_set"
     assert "待后续检查" not in visits.sees("auditor", "/desk").partition("待他人办理")[0]
     visits.days(1)
     assert "已到后续检查日期" in visits.sees("auditor", "/letters")
@@ -129,7 +130,7 @@ def test_follow_up_forms_and_reminders_are_separate_per_finding(works: Supervisi
     assert "整改持续有效" in visits.sees("", at)
     assert "1条发现事项待后续检查" in visits.sees("auditor", "/desk")
     again = visits.presses("auditor", stale, look, 409, outcome="relapsed", text="又不见了")
-    assert "本次后续检查已完成" in again.text
+    assert read_refusal(again) == "followed"
     assert again.form(other).values["text"].strip() == ""
 
 

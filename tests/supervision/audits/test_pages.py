@@ -21,6 +21,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.queue.leads import CHECKS
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -158,7 +159,7 @@ def test_unmasking_needs_a_reason_and_is_logged_and_publicly_counted(
     assert client.post(address, data={"reason": ""}).status_code == 422
     refused = client.post(address, data={"reason": "核对抽签名单"})
     assert refused.status_code == 403
-    assert "先登记审计" in text(refused)
+    assert read_refusal(text(refused)) == "out_of_term"
     assert name not in text(refused)
     open_audit_by_form(works, client)
     before = audit_trail_queries.unmasked("QH/").total
@@ -187,7 +188,9 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(
     assert client.get(f"/files/{token}/960").status_code == 404
     assert "报价单" in text(client.get("/audit/files"))
     assert client.post(f"/audit/files/{token}", data={"reason": ""}).status_code == 422
-    assert "先登记审计" in text(client.post(f"/audit/files/{token}", data={"reason": "核对报价"}))
+    assert (
+        read_refusal(text(client.post(f"/audit/files/{token}", data={"reason": "核对报价"}))) == "out_of_term"
+    )
     open_audit_by_form(works, client, "FT-LH")
     assert audit_trail_queries.unmasked("QH/").total == 0
     sent = client.post(f"/audit/files/{token}", data={"reason": "核对报价"})
@@ -272,7 +275,7 @@ def test_audit_can_be_run_from_opening_to_report_through_pages(works: Supervisio
     assert "件即有95%的概率" in page  # how many to draw is offered
     late = client.post(f"{address}/samples", data={"what": "notices", "size": "999"})
     assert late.status_code == 422
-    assert "件，请修改抽样件数" in text(late)
+    assert read_refusal(text(late)) == "sample_size"
     assert client.post(f"{address}/samples", data={"what": "notices", "size": "1"}).status_code == 303
     paper = f"{address}/papers/new?sample=1&rank=1"
     assert client.get(f"{address}/papers/new?sample=1&rank=9").status_code == 404

@@ -18,6 +18,7 @@ from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.old_rows import old_rows
 from support.statements import record_statements
@@ -96,7 +97,7 @@ def test_stale_call_form_is_not_recorded_for_next_resident(works: Works) -> None
     first = visits.presses("worker1", at, "/call")
     second = visits.presses("worker1", first, "/note", outcome="unreached")
     late = visits.presses("worker1", first, "/note", 409, solved="no", satisfaction="1")  # they called back
-    assert "已切换至下一位" in late.text
+    assert read_refusal(late) == "other_call"
     assert late.heading == second.heading
     assert "solved" not in late.form("/note").values
     visits.presses("worker1", late, "/note", outcome="declined")
@@ -141,7 +142,7 @@ def test_call_note_is_refused_when_resident_answered_meanwhile(works: Works) -> 
     assert "系统将注明由您代为登记" in call.text
     works.answered(1)
     page = visits.presses("worker1", call, "/note", 409, solved="no", satisfaction="1")
-    assert "这位居民已经评价过" in page.text
+    assert read_refusal(page) == "already_answered"
     assert visits.presses("worker1", page, "/call").form("/note").values["rank"] == "2"
 
 
@@ -149,7 +150,7 @@ def test_call_refusal_explains_that_remaining_residents_have_no_phone(works: Wor
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
     db.session.execute(sa.delete(PersonSecret).where(PersonSecret.kind == "phone"))
     db.session.commit()
-    assert "或刚联系过，或未留电话" in visits.presses("worker1", at, "/call", 409).text
+    assert read_refusal(visits.presses("worker1", at, "/call", 409)) == "nobody_to_call"
 
 
 def test_full_width_phone_number_finds_resident(works: Works) -> None:

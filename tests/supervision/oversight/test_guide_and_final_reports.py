@@ -19,6 +19,7 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions, report_queries
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -167,7 +168,7 @@ def test_final_report_is_previewed_then_published_and_immutable(works: Supervisi
     assert all(sentence in page for sentence in REPORT_FIELDS.values())
     assert "supervision.report" in [entry.kind for entry in log_queries.entries_of(works.project.ref)]
     again = client.post(here, data=REPORT_FIELDS)
-    assert "已公开，无法修改" in text(again)
+    assert read_refusal(text(again)) == "reported_already"
     assert signed_in(client, "resident20").get(here).status_code == 403
 
 

@@ -13,6 +13,7 @@ from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -27,7 +28,7 @@ def test_withdrawn_finding_lifts_hold_and_is_not_counted_as_defect(works: Superv
     stale = visits.opens(second, at)
     assert "下一笔付款已暂缓" in visits.presses(first, at, "/hold").text
     assert db.session.scalar(defects) == 1
-    assert "已用于暂缓付款" in visits.presses(second, stale, "/hold", 409).text
+    assert read_refusal(visits.presses(second, stale, "/hold", 409)) == "already_held"
     visits.presses(first, at, "/drop", 422, text="")
     answering = visits.opens("worker1", at)
     page = visits.presses(first, at, "/drop", text="看错了楼")
@@ -45,7 +46,7 @@ def test_hold_is_refused_while_review_of_answer_is_overdue(works: SupervisionSce
     visits, first = Visits(works.app, works.clock), works.seated()[0]
     works.pass_days(12)
     assert "/hold" not in visits.opens(first, at).html
-    assert "请先完成复查" in visits.sends(first, f"{at}/hold", 409)
+    assert read_refusal(visits.sends(first, f"{at}/hold", 409)) == "review_first"
     page = visits.presses(first, at, "/review", outcome="send_back", text="还是松的")
     assert "等待书面答复" in page.text
     assert "复查未通过" in visits.sees("worker1", "/letters")
@@ -94,6 +95,6 @@ def test_review_from_stale_page_is_refused_when_answer_changed(works: Supervisio
     visits.presses(first, at, "/review", outcome="send_back", text="还是松的")
     visits.presses("worker1", at, "/answer", text="不打算再修")
     page = visits.presses(first, stale, "/review", 409, outcome="close")
-    assert "您打开页面后内容已发生变化" in page.text
+    assert read_refusal(page) == "changed_since_shown"
     assert "不打算再修" in page.text
     assert "该事项已办结" in visits.presses(first, page, "/review", outcome="close").text

@@ -16,6 +16,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.visits import actions as visit_actions
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.pagination import read_all_pages
 from support.statements import record_statements
@@ -71,7 +72,7 @@ def test_draw_form_keeps_input_on_error_and_prepares_one_draw(works: Supervision
     late = client.post(address, data={"number_source": "昨天的号码", "number_due_at": "2026-01-01T09:00"})
     assert late.status_code == 422
     assert "昨天的号码" in text(late)
-    assert "须约定尚未产生的公开号码" in text(late)
+    assert read_refusal(text(late)) == "number_known"
     response = client.post(address, data={"number_source": "福彩3D", "number_due_at": "2026-12-01T09:00"})
     assert re.fullmatch(r"/lots/[0-9a-f]{12}", response.headers["Location"])
     assert client.get(response.headers["Location"]).status_code == 200

@@ -233,7 +233,7 @@ def test_overlong_receipt_word_is_refused_with_choices_kept(
     sign_in("resident01")
     answer = client.post(f"{address}/ballot", data={"choices": [a], "word": "长" * 61})
     assert answer.status_code == 422
-    assert "校验词过长" in answer.text
+    assert answer.refusal == "long_word"
     assert f'type="hidden" name="choices" value="{a}"' in answer.text
     assert not queries.turnout(voting.round.id)
 

@@ -34,7 +34,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.client import Client
+from support.client import Client, read_refusal
 from support.voting import VotingScenario
 
 SignIn = Callable[[str], None]
@@ -242,7 +242,7 @@ def test_new_check_in_cancels_previous_code(
     first = check_in(voting, shift)
     enter_code(client, shift, first.code)
     second = check_in(voting, shift)
-    assert "已被更换" in cast(client, shift, voting.codes[0])[1]
+    assert read_refusal(cast(client, shift, voting.codes[0])[1]) == "code_lapsed"
     assert enter_code(client, shift, first.code)[0] == 409
     assert enter_code(client, shift, second.code)[0] == 303
     assert code_queries.count_codes(voting.round.id, voting.clock.now()).checkins_live == 1

@@ -159,9 +159,9 @@ def test_grid_letters_print_one_page_each_and_codes_are_not_stored(
     # pressed twice, from the page that was there before: refused, and nothing is printed
     twice = client.post(f"/rounds/{code}/letters", data={"grid": str(area.grid_id), "seen": "0"})
     assert (twice.status_code, twice.mimetype) == (409, "text/html")
-    assert "名单刚有变动" in twice.get_data(as_text=True)
+    assert twice.refusal == "letter_again"
     none = client.post(f"/rounds/{code}/letters", data={"grid": str(area.grid_id), "seen": "1"})
-    assert "没有需要打印的投票信" in none.get_data(as_text=True)
+    assert none.refusal == "nothing_to_print"
     assert code_queries.count_codes(voting.round.id).letters_issued == area.waiting
 
 
@@ -299,7 +299,7 @@ def test_web_and_letter_ballots_replace_each_other_until_paper_is_handed_in(
     refused = client.post(
         f"/rounds/{voting.round.code}/letters/one", data={"entry": public_code(voting, "resident01")}
     )
-    assert "该居民已交纸质选票" in refused.get_data(as_text=True)
+    assert refused.refusal == "has_paper"
 
 
 def test_signed_in_user_with_anothers_code_is_warned_and_casts_for_its_owner(

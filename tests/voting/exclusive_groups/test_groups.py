@@ -150,12 +150,12 @@ def test_only_moderator_creates_and_ends_groups_on_page(
     assert "互斥提案设置" in client.get(GROUPS).get_data(as_text=True)
     too_few = client.post(GROUPS, data={"proposals": [a], "reason": "同一个花园"})
     assert too_few.status_code == 422
-    assert "须至少包含两个提案" in too_few.get_data(as_text=True)
+    assert too_few.refusal == "group_too_few"
     assert "checked" in too_few.get_data(as_text=True)
     assert client.post(GROUPS, data={"proposals": [a, b], "reason": "同一个花园"}).status_code == 303
     again = client.post(GROUPS, data={"proposals": [a, b], "reason": "第二个标签页"})
     assert again.status_code == 409
-    assert "已属于其他互斥组" in again.get_data(as_text=True)
+    assert again.refusal == "group_not_listed"
     assert client.post(f"{GROUPS}/1/end").status_code == 303
     assert client.post(f"{GROUPS}/1/end").status_code == 409
     assert client.post(f"{GROUPS}/7/end").status_code == 404

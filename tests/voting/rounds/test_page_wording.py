@@ -282,8 +282,8 @@ def test_council_round_refuses_booths_and_voting_letters(story: VotingScenario, 
     booth = {"venue": "南门", "starts": f"{starts:%Y-%m-%dT09:00}", "ends": f"{starts:%Y-%m-%dT12:00}"}
     entry = papers.entry_of(story, "resident01").code
     sign_in("worker1")
-    assert "本轮未设投票点" in client.post(f"{own}/booths", data=booth).text
-    assert "本轮不支持凭投票信投票" in client.post(f"{own}/letters/one", data={"entry": entry}).text
+    assert client.post(f"{own}/booths", data=booth).refusal == "no_booths"
+    assert client.post(f"{own}/letters/one", data={"entry": entry}).refusal == "no_letters"
 
 
 @pytest.mark.parametrize(

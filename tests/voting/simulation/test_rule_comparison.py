@@ -134,7 +134,7 @@ def test_simulation_is_refused_while_round_is_under_way(
         client.post(PAGE, data={"round": voting.round.code}),
     ):
         assert answer.status_code == 409
-        assert "其间无法比较计票规则" in answer.get_data(as_text=True)
+        assert answer.refusal == "round_under_way"
     with pytest.raises(Refused) as refused:
         simulation_runner.of_round(voting.founded.community, voting.round.code, voting.cycle)
     assert refused.value.refusal.code == "not_of_here"

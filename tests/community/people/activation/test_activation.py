@@ -69,7 +69,7 @@ def test_activation_code_is_single_use(client, slip):
     client.post("/activate/password", data={"login": "", "password": OWN})
     again = submit_code(client, code)
     assert again.status_code == 409
-    assert "激活码已使用" in again.text
+    assert again.refusal == "activation_used"
     assert client.get("/activate/password").status_code == 403
 
 
@@ -89,15 +89,15 @@ def test_activation_code_is_revoked_by_new_slip_and_expires(client, app, slip, c
     with app.app_context(), begin_write() as at:
         newer = actions.generate_codes([person])
         actions.put_in_force(CLOCK_ACTOR, place_queries.place("FT-LH").id, newer, at)
-    assert "激活码已作废" in submit_code(client, code).text
+    assert submit_code(client, code).refusal == "activation_ended"
     clock.forward(timedelta(days=30))
-    assert "激活码已过期" in submit_code(client, newer[person]).text
+    assert submit_code(client, newer[person]).refusal == "activation_expired"
 
 
 def test_wrong_codes_are_limited_and_right_ones_never(client, slip):
     _person, code = slip
     changed = "2" if code[3] != "2" else "3"
-    assert "激活码有误" in submit_code(client, code[:3] + changed + code[4:]).text
+    assert submit_code(client, code[:3] + changed + code[4:]).refusal == "activation_mistyped"
     wrong = next(iter(actions.generate_codes([0]).values()))
     for _ in range(10):
         assert submit_code(client, wrong).status_code == 422

@@ -178,7 +178,7 @@ def test_holder_of_revoked_slip_is_directed_to_authorized_issuer(visits, founded
     person = counter.add_resident(visits)
     code, again = slip(founded, person), f"/people/FT-LH/slips/{queries.persons([person])[0].token}"
     counter.grant_role(visits, NUMBER, "mediator")
-    assert "请联系管理员重新打印" in visits.app.test_client().post("/activate", data={"code": code}).text
+    assert visits.app.test_client().post("/activate", data={"code": code}).refusal == "activation_ended"
     assert "位任职人员尚无账号" in visits.sees("admin", "/desk")
     assert visits.browser("worker1").post(again).status_code == 403
     assert visits.browser("admin").post(again).mimetype == "application/pdf"

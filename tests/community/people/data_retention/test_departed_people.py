@@ -13,6 +13,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.demo.founding import Founded
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -62,7 +63,7 @@ def test_deceased_without_account_gets_no_messages_or_access(visits: Visits, fou
         activation_actions.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     remove_from_roll(visits, person, "已去世")
     assert queries.secret(person, "phone") is None
-    assert "激活码已作废" in visits.sends("", "/activate", 409, code=drawn[person])
+    assert read_refusal(visits.sends("", "/activate", 409, code=drawn[person])) == "activation_ended"
 
 
 def test_worker_cannot_close_office_holders_account(visits: Visits) -> None:
@@ -76,7 +77,7 @@ def test_worker_cannot_close_office_holders_account(visits: Visits) -> None:
 def test_administrator_closes_departed_residents_account(visits: Visits) -> None:
     assert is_signed_in(visits, "resident05")
     for login in ("resident05", "worker2"):
-        assert "仍在名册中或仍担任职务" in closes(visits, login, 409)
+        assert read_refusal(closes(visits, login, 409)) == "still_here"
     counter.remove_resident(visits, counter.person_of("resident05"))
     closes(visits, "resident05", 403, by="worker1")
     closes(visits, "nobody", 422)

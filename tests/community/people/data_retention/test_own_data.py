@@ -65,7 +65,7 @@ def test_office_holder_cannot_delete_contacts_or_close_account(client: Client) -
     for what in ("contacts", "close"):
         refused = client.post(f"/account/data/{what}")
         assert refused.status_code == 409
-        assert "您目前担任职务" in refused.text
+        assert refused.refusal == "holds_office"
 
 
 def test_name_is_erased_three_years_after_leaving(

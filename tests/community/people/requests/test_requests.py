@@ -22,6 +22,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -279,7 +280,7 @@ def test_request_reveals_nothing_about_person_on_another_roll(visits):
 
     assert "将其移出，再列入本社区名册" in visits.sees("worker9", at)
     assert (shown(), offers_confirmation(visits, "worker9", at)) == ([], False)
-    assert "将其移出" in visits.sends("worker9", f"{at}/confirm", 409)
+    assert read_refusal(visits.sends("worker9", f"{at}/confirm", 409)) == "on_another_roll"
     counter.remove_resident(visits, person)
     assert shown() == []
     visits.presses("worker9", at, "/confirm")

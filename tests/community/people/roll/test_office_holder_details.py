@@ -10,6 +10,7 @@ from builders import counter
 from builders.counter import NAME, NEW_PHONE, NUMBER, PHONE
 from builders.visitors import Visits
 from micro_projects.community.people import queries
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OTHER_NUMBER = "110105194912310038"
@@ -42,7 +43,7 @@ def test_worker_can_edit_only_unprotected_details_of_office_holder(
     visits: Visits, person: int, typed: dict[str, str]
 ) -> None:
     at, empty = f"/c/FT-LH/roll/{queries.entry_of(person).code}/mend", {"grid": "", "why": ""}
-    assert "管理员" in visits.sends("worker1", at, 403, **empty | typed)
+    assert read_refusal(visits.sends("worker1", at, 403, **empty | typed)) == "details_of_who_is_in_office"
     visits.sends("worker1", at, **empty, household="5-505")
     assert is_unchanged(person)
     visits.sends("admin", at, **empty | typed)

@@ -16,6 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -112,14 +113,14 @@ def test_worker_searches_opens_and_edits_resident(client, app, founded, three):
 
     at = single_match.headers["Location"]
     empty = {"phone": "", "household": "", "grid": "", "name": "", "national_id": "", "why": ""}
-    assert "未填写需更正的内容" in client.post(f"{at}/mend", data=empty).get_data(as_text=True)
+    assert client.post(f"{at}/mend", data=empty).refusal == "nothing_to_mend"
     bad = client.post(f"{at}/mend", data=empty | {"phone": "不是电话"})
     assert bad.status_code == 422
     assert "不是电话" in bad.get_data(as_text=True)
     number = {"national_id": "999999196903070014"}
     assert client.post(f"{at}/mend", data=empty | number).status_code == 422
     number = {"national_id": OTHER_YANG.national_id, "why": "miscopied"}
-    assert "已登记在其他居民名下" in client.post(f"{at}/mend", data=empty | number).get_data(as_text=True)
+    assert client.post(f"{at}/mend", data=empty | number).refusal == "number_of_another"
     moved = client.post(f"{at}/mend", data=empty | {"phone": "139 0000 0077", "household": "9栋0901"})
     assert moved.status_code == 303
     assert "已更正" in client.get(moved.headers["Location"]).get_data(as_text=True)
@@ -149,9 +150,9 @@ def test_somebody_is_put_on_the_roll_once_and_stays_one_person(client, app, foun
     fields = {"name": "杨军", "household": "1", "phone": "", "grid": ""}
     again = client.post(f"{ROLL}/new", data=fields | {"national_id": YANG.national_id})
     assert again.status_code == 409
-    assert "已在本社区名册中" in again.get_data(as_text=True)
+    assert again.refusal == "on_this_roll"
     child = client.post(f"{ROLL}/new", data=fields | {"national_id": "999999201906010125"})
-    assert "未满 18 周岁" in child.get_data(as_text=True)
+    assert child.refusal == "under_age"
     wrong = client.post(f"{ROLL}/new", data=fields | {"national_id": "999999196903077225"})
     assert wrong.status_code == 422
     with app.app_context():
@@ -197,4 +198,4 @@ def test_incoming_resident_gets_entered_details(visits, typed, name, phone, lett
 
 def test_id_number_with_invalid_birth_date_is_refused(visits) -> None:
     typed = {"national_id": "110105194902300020", "name": "周一", "household": "3-101", "grid": ""}
-    assert "出生日期" in visits.sends("worker1", "/c/FT-LH/roll/new", 422, **typed)
+    assert read_refusal(visits.sends("worker1", "/c/FT-LH/roll/new", 422, **typed)) == "no_birthday"

@@ -34,7 +34,7 @@ def test_phone_number_signs_in_to_matching_account(client, typed):
 def test_password_distinguishes_accounts_sharing_a_phone(client):
     give_phone("resident01")
     give_phone("resident02")
-    assert "无法确定您的身份" in sign_in(client).text
+    assert sign_in(client).refusal == "ambiguous_phone"
     with begin_write():
         queries.account("resident02").password_hash = actions.hash_password("another long password")
     assert sign_in(client, password="another long password").status_code == 303

@@ -12,6 +12,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import unmask_actions
 from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 AUDIT = {
@@ -68,7 +69,7 @@ def test_dormant_role_still_blocks_deleting_account_and_contacts(visits):
     counter.override_settings(visits, two_step=True)
     assert "注销我的账号" not in visits.sees("finance", "/account/data")
     for path in ("/account/data/close", "/account/data/contacts"):
-        assert "您目前担任职务" in visits.sends("finance", path, 409)
+        assert read_refusal(visits.sends("finance", path, 409)) == "holds_office"
     counter.refresh_session()
     assert queries.account("finance").password_hash
 

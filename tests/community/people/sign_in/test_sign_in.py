@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from support.client import read_refusal
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -25,7 +26,7 @@ def test_failed_sign_in_shows_generic_error_and_keeps_login(client, founded, log
     answer = sign_in(client, login, password)
     page = answer.get_data(as_text=True)
     assert answer.status_code == 422
-    assert "账号或密码错误" in page
+    assert read_refusal(page) == "wrong_sign_in"
     assert "向管理员领取激活单" in page  # to everybody: a password may have ended with an office
     assert f'value="{login}"' in page
 

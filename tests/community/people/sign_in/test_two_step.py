@@ -92,8 +92,8 @@ def test_wrong_codes_are_rate_limited_and_pending_sign_in_expires(app, client, f
     other = app.test_client()
     sign_in(other, "finance")
     for _ in range(two_step_rules.TRIES):
-        assert "动态码不正确" in submit_code(other, "000000").get_data(as_text=True)
-    assert "登录尝试次数过多" in submit_code(other, code_of(secret, clock)).get_data(as_text=True)
+        assert submit_code(other, "000000").refusal == "wrong_sign_in_code"
+    assert submit_code(other, code_of(secret, clock)).refusal == "wait"
     clock.forward(timedelta(minutes=20))
     assert submit_code(other, code_of(secret, clock)).headers["Location"].startswith("/sign-in")
 
@@ -178,8 +178,8 @@ def test_signed_in_browser_gets_no_extra_password_attempts(client, founded, cloc
         return client.post(address, data=data | {"secret": secret, "code": code_of(secret, clock)})
 
     for _ in range(ATTEMPTS):
-        assert "账号或密码错误" in guess("not the password").text
-    assert "登录尝试次数过多" in guess(PASSWORD).text
+        assert guess("not the password").refusal == "wrong_sign_in"
+    assert guess(PASSWORD).refusal == "wait"
     clock.forward(timedelta(minutes=16))
     assert guess(PASSWORD).status_code in (200, 303)
 

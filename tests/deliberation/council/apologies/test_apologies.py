@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.client import Client
+from support.client import Client, read_refusal
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -119,7 +119,10 @@ def test_empty_member_selection_records_nothing_for_chair_who_is_member(
     def nobody(end: str, **pressed: str) -> None:
         form = visits.opens("council01", chair).form(end)
         sent = {name: value for name, value in form.values.items() if name != "member"} | pressed
-        assert "未选择成员" in visits.sends("council01", urlsplit(form.action).path, 422, **sent)
+        assert (
+            read_refusal(visits.sends("council01", urlsplit(form.action).path, 422, **sent))
+            == "nobody_chosen"
+        )
 
     nobody("/apologies")
     council.open()

@@ -30,6 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import record_statements
 
@@ -226,7 +227,7 @@ def test_convening_pages_work(council: Council, waiting: FakeAgendaSource) -> No
     assert "有办理时限，必须列入" in page
     when = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室", "topics": "楼道堆物怎么办"}
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"out-proposal.advance:X-1": "1"})
-    assert "有规定的办理时限" in kept
+    assert read_refusal(kept) == "may_not_leave_out"
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"number-proposal.advance:X-1": "第2"})
     assert "填写的“第2”不是数字" in kept
     assert 'value="第2"' in kept
@@ -261,7 +262,7 @@ def test_observer_sign_up_is_unavailable_when_no_seats_are_reserved(
     for who in ("resident01", "worker1"):
         page = visits.sees(who, at)
         assert ("不预留旁听席" in page, "候补" in page, f"{at}/observe" in page) == (True, False, False)
-    assert "不预留旁听席" in visits.sends("resident01", f"{at}/observe", 409)
+    assert read_refusal(visits.sends("resident01", f"{at}/observe", 409)) == "no_observer_seats"
     assert visits.browser("moderator").get(f"{at}/sign-in-sheet.pdf").mimetype == "application/pdf"
 
 

@@ -81,7 +81,7 @@ def test_a_member_checks_in_at_the_door(council: Council, waiting: FakeAgendaSou
     stolen = signed_in(council, "council02")
     for answer in (stolen.get(f"{AT}/door/{code}"), stolen.post(f"{AT}/door", data={"scan": scan[1]})):
         assert answer.status_code == 409
-        assert "转发的旧链接无效" in answer.text
+        assert answer.refusal == "door_code_old"
     assert len(council.hall.here) == 1
 
 

@@ -27,6 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.founded import PASSWORD
 from support.statements import SIGNED_IN, record_statements
 from support.task_lists import find_task_lines
@@ -170,7 +171,7 @@ def test_returned_record_is_corrected_before_anyone_can_confirm(council, waiting
     slow.press(stale, CONFIRM, 409)
     assert "表决的是顺延" in Person(council.app, "moderator").follow("/desk", "更正被退回").text
     enter(council, {"item-1-motion": "defer", "scan": ""})
-    assert "内容已发生变化" in slow.press(stale, CONFIRM, 409).text
+    assert read_refusal(slow.press(stale, CONFIRM, 409)) == "changed_since_shown"
     confirm(council)
     assert [choice for *_, choice in council.hall.decisive()] == ["defer"]
 
@@ -197,14 +198,14 @@ def test_results_that_changed_since_entry_are_not_confirmed(council, waiting):
     hold_on_paper(council)
     enter(council)
     council.recuse(5)
-    assert "无法按原记录确认" in confirm(council, 409).text
+    assert read_refusal(confirm(council, 409)) == "paper_enter_again"
     assert council.session.state == "convened"
 
 
 def test_challenge_is_voted_on_first(council, waiting):
     hold_on_paper(council)
     council.challenge(5)
-    assert "须先对回避申请进行表决" in enter(council, status=422).text
+    assert read_refusal(enter(council, status=422)) == "paper_challenge_first"
     enter(council, {f"item-1-{get_tokens(council, 5)[0]}-motion": "recuse"})
     confirm(council)
     assert [(m.kind, m.ayes) for m in council.hall.motions] == [("recuse", 15), ("main", 15)]
@@ -267,7 +268,7 @@ def test_reset_password_cannot_confirm_a_meeting_but_a_first_activation_can(coun
     enter(council)
     visits, url = Visits(council.app, council.clock), f"/sessions/{council.code}/paper/confirm"
     counter.reset_password(visits, "council03")
-    assert "密码刚由他人重设" in visits.sends("council03", url, 403)
+    assert read_refusal(visits.sends("council03", url, 403)) == "password_just_reset"
     assert not find_task_lines(council.member(3), council.now, "session.confirm_record")
     with begin_write():
         people_queries.account("council02").password_hash = ""
@@ -298,7 +299,7 @@ def test_administrator_cannot_confirm_what_a_reset_account_entered(council, wait
     counter.grant_role(visits, "council02", "admin")
     counter.reset_password(visits, "moderator")
     enter(council)
-    assert "不得由管理员确认" in confirm(council, 403).text
+    assert read_refusal(confirm(council, 403)) == "chair_just_reset"
 
 
 @pytest.mark.parametrize(

@@ -31,6 +31,7 @@ from micro_projects.proposals.locations.actions import set_point
 from micro_projects.proposals.locations.rules import Location as Where
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 pytestmark = pytest.mark.founded
 CREDIT_CODE = credit(1)
@@ -214,5 +215,5 @@ def test_challenge_that_cannot_reach_vote_is_refused(council: Council, waiting: 
     page = resident.open(here)
     council.open_item()
     typed = {"item": "1", "member": council.hall.members[1].token, "reason": "他是店主"}
-    assert "已开始审议" in resident.press(page, "提交回避申请", 409, **typed).text
+    assert read_refusal(resident.press(page, "提交回避申请", 409, **typed)) == "challenge_item_begun"
     assert "提交回避申请" not in resident.open(here).text

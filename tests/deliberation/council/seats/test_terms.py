@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.seats import election_actions, member_a
 from micro_projects.deliberation.council.seats import integrity as seat_integrity
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.models import ByElection
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -75,10 +76,13 @@ def test_departure_cannot_be_backdated_before_held_session(council: Council) -> 
     council.close()
     place, held, member = council.founded.place(), today(council), Person(council.app, "council05")
     resign = "/c/FT-LH/council/resign"
-    assert "曾出席" in member.press(resign, "辞去席位", 422, on=str(held)).text
+    assert read_refusal(member.press(resign, "辞去席位", 422, on=str(held))) == "left_before_session"
     council.pass_days(5)
     member = Person(council.app, "council05")
-    assert "今天或以后" in member.press(resign, "辞去席位", 422, on=str(held + timedelta(days=1))).text
+    assert (
+        read_refusal(member.press(resign, "辞去席位", 422, on=str(held + timedelta(days=1))))
+        == "resigned_in_past"
+    )
     ending = (member_actions.end_member, council.as_("admin"), place, council.member(5).id)
     with refused("left_before_session"):
         run_action(*ending, held - timedelta(days=1))
@@ -105,7 +109,7 @@ def test_count_and_certification_apply_to_displayed_by_election(council: Council
     ):
         for form in page.forms:
             form.values.pop("csrf_token", None)  # signed in anew since
-        assert "内容已发生变化" in person.press(page, label, 409, **more).text
+        assert read_refusal(person.press(page, label, 409, **more)) == "changed_since_shown"
         person.press(here, label, **more)
     assert "结果已确认" in affairs.open(here).text
 
@@ -157,7 +161,9 @@ def test_a_successor_is_registered_before_the_term_ends(council: Council, leaves
     typed = {"login": "resident05", "seat": "30", "chosen": "elected", "until_on": "2030-01-01"}
     clerk, form = Person(council.app, "admin"), "/c/FT-LH/council/new"
     assert "30 · 商户" in clerk.open(form).text
-    assert "在此期间已有成员" in clerk.press(form, "登记成员", 409, from_on=str(today(council)), **typed).text
+    assert (
+        read_refusal(clerk.press(form, "登记成员", 409, from_on=str(today(council)), **typed)) == "seat_taken"
+    )
     clerk.press(form, "登记成员", from_on=str(ends), **typed)
     if leaves_sooner:
         run_action(member_actions.end_member, admin, place, first, ends - timedelta(days=5))

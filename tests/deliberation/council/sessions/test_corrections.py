@@ -21,6 +21,7 @@ from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -155,7 +156,7 @@ def test_seconding_applies_only_to_displayed_text(moved: Council, login: str, pa
     page = who.open(path)
     with begin_write() as now:
         motion_actions.reword(moved.member(1), moved.session, moved.motion(), "楼道不再清理。", now)
-    assert "内容已发生变化" in who.press(page, label, 409, **typed).text
+    assert read_refusal(who.press(page, label, 409, **typed)) == "changed_since_shown"
     who.press(path, label, **typed)
     db.session.expire_all()
     assert moved.motion().state == "seconded"

@@ -315,7 +315,7 @@ def test_speaking_queue_works_over_http(open_item: Council) -> None:
     assert ruled.status_code == 303
     stale = chair.post(f"{at}/speeches/1/give")
     assert stale.status_code == 409
-    assert "其他设备" in stale.text
+    assert stale.refusal == "speech_over"
     assert "发言完毕" in member.get(f"{at}/seat").text
     assert "结束发言" in chair.get(f"{at}/chair").text
     for browser_of, page in ((member, "seat"), (chair, "chair")):

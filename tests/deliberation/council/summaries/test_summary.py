@@ -7,6 +7,7 @@ from builders.open_discussion import SUMMARY
 from builders.proposals import TEXT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.summaries import next_steps, rules
+from support.client import read_refusal
 
 
 @pytest.mark.parametrize(("members", "needed"), [(0, 1), (6, 2), (7, 3), (9, 3), (21, 7)])
@@ -48,4 +49,4 @@ def test_the_summary_is_d2_and_leaves_only_the_deciding_motions(batch, client):
     assert f"{SUMMARY}&lt;b&gt;" in client.get(f"/notices/{latest_notice(tea, 'D2').code}").text
     assert batch.list_motions() == ["proposal.resolve"] * 2
     assert batch.list_tasks("moderator") == []
-    assert "暂无待撰写小结的提案" in batch.request_session("moderator", 409)
+    assert read_refusal(batch.request_session("moderator", 409)) == "no_open_discussion"
