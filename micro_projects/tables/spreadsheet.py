@@ -84,10 +84,7 @@ def sheets(data: bytes, *, with_formats: bool = False) -> tuple[Sheet, ...]:
             and metadata.typ == calamine.SheetTypeEnum.WorkSheet
         ]
         loaded = [
-            _convert_sheet(
-                book.get_sheet_by_name(name),
-                uncached_formulas[number] if number < len(uncached_formulas) else [],
-            )
+            _load_sheet(book, name, uncached_formulas[number] if number < len(uncached_formulas) else [])
             for number, name in visible
         ]
         names = [metadata.name for metadata in book.sheets_metadata]
@@ -161,11 +158,20 @@ def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
     )
 
 
-def _convert_sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
-    """Convert a calamine sheet, marking the formulas at `uncached_formulas` as having no result."""
+def _load_sheet(book: object, name: str, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
+    """Load a sheet of a calamine workbook, marking the formulas at `uncached_formulas` as having no result."""
     import python_calamine as calamine
 
-    assert isinstance(sheet, calamine.CalamineSheet)
+    assert isinstance(book, calamine.CalamineWorkbook)
+    # From 0.12, merged cells must be asked for, and asking fails for ODS. Version 0.11 has no such argument.
+    unsupported = getattr(calamine, "MergedCellsNotSupported", ())
+    options = {"load_merged_cells": True} if unsupported else {}
+    try:
+        sheet = book.get_sheet_by_name(name, **options)
+        merged = tuple(sheet.merged_cell_ranges or ())
+    except unsupported:
+        sheet = book.get_sheet_by_name(name, **dict.fromkeys(options, False))
+        merged = ()
     last = sheet.end or (0, 0)
     require((last[0] + 1) * (last[1] + 1) <= MOST_CELLS, TOO_MUCH)
     rows = sheet.to_python(skip_empty_area=False)
@@ -174,12 +180,7 @@ def _convert_sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) 
     for row, column in uncached_formulas:
         if row < len(rows) and column < len(rows[row]) and rows[row][column] == "":
             rows[row][column] = NO_RESULT
-    return Sheet(
-        sheet.name,
-        rows,
-        tuple(sheet.merged_cell_ranges or ()),
-        typed=True,
-    )
+    return Sheet(sheet.name, rows, merged, typed=True)
 
 
 def _validate_archive(data: bytes) -> list[list[tuple[int, int]]]:
