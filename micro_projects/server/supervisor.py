@@ -6,6 +6,7 @@ import ctypes
 import gc
 import logging
 import os
+import resource
 import signal
 import socket
 import sys
@@ -36,6 +37,7 @@ from micro_projects.web.pdf import compiler
 THREADS = 6
 THREADS_POSTGRESQL = 12
 """More threads than for SQLite, since each waits on the network; this also enlarges ballot group commits."""
+_MOST_CONNECTIONS = 1000
 TICK_SECONDS = 5
 """Seconds between scheduler passes. Items take effect from their own due time, however late the pass."""
 SHARED_MEMORY = Path("/dev/shm")  # nosec B108
@@ -179,6 +181,8 @@ def _run_web_server(app: Flask, settings: Settings) -> None:
         "worker_class": "gthread",
         # longer than clients and proxies keep an idle connection, or a request can cross its closing
         "keepalive": 75,
+        # each idle connection is an open file, and requests need their share of the limit
+        "worker_connections": min(_MOST_CONNECTIONS, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 2),
         # recycling the only worker would interrupt service
         "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,
         "max_requests_jitter": MAX_REQUESTS // 2 if settings.workers > 1 else 0,
