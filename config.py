@@ -181,6 +181,10 @@ class Settings:
     """WECHAT_NAME: the official account's name, by which residents find and follow it."""
     wechat_follow_url: str = ""
     """WECHAT_FOLLOW_URL: the URL in the official account's QR code."""
+    ocds_prefix: str = ""
+    """OCDS_PREFIX: the publisher's registered prefix for OCDS identifiers, such as ``ocds-a1b2c3``."""
+    oc4ids_prefix: str = ""
+    """OC4IDS_PREFIX: its prefix for OC4IDS project identifiers, such as ``oc4ids-a1b2c3``."""
 
     def clock_now(self) -> Clock:
         """Return the time source: the one set by CLOCK, or a demo's or rehearsal's, which is persisted in HOME."""
@@ -336,6 +340,14 @@ def _check(s: Settings) -> None:
         (s.log_format in ("text", "json"), "LOG_FORMAT", f"is {s.log_format!r}; give text or json"),
         (not 0 < len(s.metrics_token) < 16, "METRICS_TOKEN", "needs at least 16 characters"),
         (s.security_log_days >= 184, "SECURITY_LOG_DAYS", "must be at least 184, which is six months"),
+        *(
+            (
+                re.fullmatch(f"({name}-[a-z0-9]+)?", prefix),
+                f"{name.upper()}_PREFIX",
+                f"is {prefix!r}; give your registered prefix, such as {name}-a1b2c3",
+            )
+            for name, prefix in (("ocds", s.ocds_prefix), ("oc4ids", s.oc4ids_prefix))
+        ),
         (s.workers >= 1, "WORKERS", "must be at least 1"),
         (
             not s.listen or _is_address(s.listen),

@@ -145,7 +145,8 @@ def _generate_feed(key: tuple[object, ...], place_ref: _UnkeyedPlace, name: str)
         require(place_data is not None or name.endswith(".ics"), NO_FILE)
         data = place_data or Dataset(export.build_scope(place_ref.place, 0), [])
         body = require_found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
-    return File(body, hashlib.sha256(body).hexdigest(), place_data.newest if place_data else None)
+    modified_at = max([data.newest, *data.revisions]) if place_data else None
+    return File(body, hashlib.sha256(body).hexdigest(), modified_at)
 
 
 def contractor_payments(district: Place, ending: str) -> File:

@@ -17,6 +17,7 @@ from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.refusal import require_found
+from micro_projects.settings import Settings
 
 __all__ = [
     "MAKERS",
@@ -96,6 +97,12 @@ SESSIONS = (*calendars.TOLD_BY["session"], "session.minutes", *calendars.TOLD_BY
 MOST_PAID = 500_000
 NEWEST = 600
 """The number of log entries that an area's feeds cover."""
+_REVISING = (
+    *("mask", "redaction", "correction"),
+    *("conduct.released", "conduct.appeal_decided", "redaction.appeal_decided"),
+)
+"""The kinds after which earlier entries may read differently. A lifted mask leaves no record of what it covered,
+so each counts for all of the area's earlier entries."""
 
 
 def of_place(place: Place) -> Dataset | None:
@@ -103,7 +110,9 @@ def of_place(place: Place) -> Dataset | None:
     entries = queries.of_place(
         place.path, (*NOTICES, *SESSIONS, *calendars.TOLD_BY["activity"], "correction"), NEWEST
     )
-    return Dataset(build_scope(place, 0), entries) if entries else None
+    if not entries:
+        return None
+    return Dataset(build_scope(place, 0), entries, revisions=queries.list_entry_times(place.path, _REVISING))
 
 
 PAYING = (
@@ -122,8 +131,17 @@ def of_district(place: Place) -> Dataset:
 def build_scope(place: Place, year: Slug) -> DatasetScope:
     """Return the metadata that a cycle's open data files need: community, sub-district office, year and base URL."""
     office = queries.offices(place.path).get("subdistrict", place)
-    base: str = current_app.extensions["settings"].base_url.rstrip("/")
+    settings: Settings = current_app.extensions["settings"]
     budget_year, batch = split_slug(year)
     return DatasetScope(
-        place.code, place.name, place.name_en, office.code, office.name, budget_year, base, batch
+        place.code,
+        place.name,
+        place.name_en,
+        office.code,
+        office.name,
+        budget_year,
+        settings.base_url.rstrip("/"),
+        batch,
+        settings.ocds_prefix,
+        settings.oc4ids_prefix,
     )

@@ -134,6 +134,13 @@ def of_place(path: str, kinds: Sequence[str], limit: int) -> list[Disclosure]:
     return _load_disclosures(newest, None)[::-1]
 
 
+def list_entry_times(path: str, kinds: Sequence[str]) -> Sequence[datetime]:
+    """Return when entries of these kinds were published in an area and its subareas, oldest first."""
+    below = select(Place.path).where(Place.path.startswith(path, autoescape=True))
+    query = select(LogEntry.issued_at).where(LogEntry.path.in_(below), LogEntry.kind.in_(kinds))
+    return db.session.scalars(query.order_by(LogEntry.issued_at)).all()
+
+
 def place_state(path: str) -> tuple[int | None, int | None, int]:
     """Return a cache key for an area's log entries: the highest log id, highest index and count."""
     query = select(func.max(LogEntry.log_id), func.max(LogEntry.index), func.count())

@@ -44,9 +44,9 @@ def feed(data: Dataset, address: str) -> bytes:
 
 
 def _get_updated_time(data: Dataset, disclosure: Disclosure) -> datetime:
-    """Return when a notice was last extended or released, or else when it was posted."""
+    """Return when a notice was last extended, released or revised, or else when it was posted."""
     later = notice_rows.extensions_and_releases(data, disclosure)
-    return later[-1].at if later else disclosure.at
+    return max([later[-1].at if later else disclosure.at, *data.list_revisions(disclosure.at)[-1:]])
 
 
 def _append_entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, updated: datetime) -> None:

@@ -86,10 +86,8 @@ def _build_notice_event(data: Dataset, disclosure: Disclosure) -> Lines:
     code = disclosure.facts["notice"]
     later = notice_rows.extensions_and_releases(data, disclosure)
     yield "UID", _build_uid(data, code)
-    yield "DTSTAMP", _format_utc(later[-1].at if later else disclosure.at)
-    yield "CREATED", _format_utc(disclosure.at)
-    yield "LAST-MODIFIED", _format_utc(later[-1].at if later else disclosure.at)
-    yield "SEQUENCE", str(sum(update.kind == "notice.extended" for update in later))
+    extensions = sum(update.kind == "notice.extended" for update in later)
+    yield from _build_version(data, disclosure.at, later[-1].at if later else disclosure.at, extensions)
     yield "DTSTART;VALUE=DATE", f"{local_day(disclosure.at):%Y%m%d}"
     yield "DTEND;VALUE=DATE", f"{local_day(ends):%Y%m%d}"
     yield "SUMMARY", _escape_text(f"{notice_rows.title(disclosure)}（可以提出异议）")  # zh only
@@ -110,10 +108,7 @@ def _build_meeting_event(data: Dataset, disclosure: Disclosure) -> Lines:
         "居民议事会会议" if kind == "session" else f"协商会：{disclosure.facts.get('topic') or ''}"
     )  # zh only
     yield "UID", _build_uid(data, disclosure.about)
-    yield "DTSTAMP", _format_utc(last.at)
-    yield "CREATED", _format_utc(updates[0].at)
-    yield "LAST-MODIFIED", _format_utc(last.at)
-    yield "SEQUENCE", str(len(updates) - 1)
+    yield from _build_version(data, updates[0].at, last.at, len(updates) - 1)
     starts_at = datetime.fromisoformat(disclosure.facts["starts_at"])
     yield "DTSTART", _format_utc(starts_at)
     if not data.with_method:
@@ -138,16 +133,23 @@ def _build_activity_event(data: Dataset, updates: Sequence[tuple[Disclosure, dic
     """Yield the iCalendar properties of an activity. Its UID stays the same when it is moved or cancelled."""
     last, row = updates[-1]
     yield "UID", _build_uid(data, f"{last.about}-activity-{row['number']}")
-    yield "DTSTAMP", _format_utc(last.at)
-    yield "CREATED", _format_utc(updates[0][0].at)
-    yield "LAST-MODIFIED", _format_utc(last.at)
-    yield "SEQUENCE", str(len(updates) - 1)
+    yield from _build_version(data, updates[0][0].at, last.at, len(updates) - 1)
     yield "DTSTART", _format_utc(datetime.fromisoformat(row["starts_at"]))
     yield "DTEND", _format_utc(datetime.fromisoformat(row["ends_at"]))
     yield "SUMMARY", _escape_text(row["title"] or last.about)
     yield "LOCATION", _escape_text(row["venue"] or "")
     yield "URL", f"{data.where.base}/projects/{last.about}/activities/{row['number']}"
     yield "STATUS", "CANCELLED" if row.get("called_off") else "CONFIRMED"
+
+
+def _build_version(data: Dataset, created_at: datetime, updated_at: datetime, updates: int) -> Lines:
+    """Yield an event's dates and sequence number. Subscribers keep their copy unless these increase."""
+    revisions = data.list_revisions(created_at)
+    modified = _format_utc(max([updated_at, *revisions[-1:]]))
+    yield "DTSTAMP", modified
+    yield "CREATED", _format_utc(created_at)
+    yield "LAST-MODIFIED", modified
+    yield "SEQUENCE", str(updates + len(revisions))
 
 
 def _build_uid(data: Dataset, code: str) -> str:

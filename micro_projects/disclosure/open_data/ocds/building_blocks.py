@@ -1,6 +1,6 @@
 """Building blocks for OCDS and OC4IDS: identifiers, organisations and documents.
 
-Identifiers derive only from our codes, so they never change. Both standards require a prefix registered with the
+Identifiers derive from our codes and the publisher's prefix. Both standards require a prefix registered with the
 Open Contracting Partnership; the default prefix says that it is unregistered.
 """
 
@@ -24,19 +24,19 @@ CATEGORIES = {"works": "works", "goods": "goods", "service": "services"}
 Json = dict[str, Any]
 
 
-def ocid(code: str) -> str:
+def ocid(code: str, prefix: str = "") -> str:
     """Return a project's OCDS contracting process id, which stays the same if the contractor is replaced."""
-    return f"{OCID_PREFIX}-{code}"
+    return f"{prefix or OCID_PREFIX}-{code}"
 
 
-def project_id(code: str) -> str:
+def project_id(code: str, prefix: str = "") -> str:
     """Return a project's OC4IDS identifier."""
-    return f"{OC4IDS_PREFIX}-{code}"
+    return f"{prefix or OC4IDS_PREFIX}-{code}"
 
 
-def release_id(told: Disclosure) -> str:
+def release_id(told: Disclosure, prefix: str = "") -> str:
     """Return the id of the OCDS release made from a log entry."""
-    return f"{ocid(told.about)}-{told.id}"
+    return f"{ocid(told.about, prefix)}-{told.id}"
 
 
 def contract_id(life: ProjectHistory, contract: Contract) -> str:

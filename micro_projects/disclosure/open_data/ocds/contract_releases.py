@@ -142,7 +142,7 @@ def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Js
         "id": f"{building_blocks.contract_id(life, contract)}-{change.id}",
         "date": instant(told.at),
         "description": told.text,
-        "releaseID": building_blocks.release_id(told),
+        "releaseID": building_blocks.release_id(told, where.ocds_prefix),
     }
     amended = _build_contract_reference(life, contract) | {
         "value": amount(contract.fen),

@@ -70,7 +70,7 @@ def _build_project(data: Dataset, history: ProjectHistory) -> Json:
             budget["budgetBreakdowns"] = [{"id": "sources", "budgetBreakdown": lines}]
     return _drop_empty_values(
         {
-            "id": building_blocks.project_id(history.code),
+            "id": building_blocks.project_id(history.code, scope.oc4ids_prefix),
             "identifiers": [{"id": history.code, "scheme": scope.base}],
             "updated": instant(history.seen[-1].at),
             "language": "zh",
@@ -165,7 +165,7 @@ def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
     releases = ocd_releases.of_project(data, history.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
-        "id": building_blocks.ocid(history.code),
+        "id": building_blocks.ocid(history.code, data.where.ocds_prefix),
         "summary": _build_process_summary(data, history),
         "releases": [
             {
@@ -184,7 +184,7 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
     contract = history.contract
     nature = NATURE.get(history.kind)
     summary = {
-        "ocid": building_blocks.ocid(history.code),
+        "ocid": building_blocks.ocid(history.code, data.where.ocds_prefix),
         "externalReference": contract.seen.facts["number"] if contract else None,
         "nature": [nature] if nature else None,
         "title": history.title,
@@ -200,7 +200,7 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
                 "startDate": midnight(facts["starts_on"]),
                 "endDate": last_second(facts["ends_on"]),
             },
-            "modifications": _build_modifications(contract),
+            "modifications": _build_modifications(contract, data.where.ocds_prefix),
             "transactions": [
                 building_blocks.transaction(data.where, transaction)
                 for transaction in history.transactions
@@ -241,7 +241,7 @@ def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
     return _drop_empty_values(tender)
 
 
-def _build_modifications(contract: Contract) -> list[Json]:
+def _build_modifications(contract: Contract, ocds_prefix: str) -> list[Json]:
     """Return a contract's changes as OC4IDS modifications, with old and new values and end dates."""
     modifications = []
     value = contract.signed_fen
@@ -258,7 +258,7 @@ def _build_modifications(contract: Contract) -> list[Json]:
             "description": change.seen.text,
             "rationale": change.why,
             "type": next((kind for kind, changed in kinds if changed), None),
-            "releaseID": building_blocks.release_id(change.seen),
+            "releaseID": building_blocks.release_id(change.seen, ocds_prefix),
             "oldContractValue": amount(old_value),
             "newContractValue": amount(value),
             "oldContractPeriod": {"endDate": last_second(old_end.isoformat())},

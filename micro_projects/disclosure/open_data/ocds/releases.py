@@ -49,8 +49,8 @@ def _carry_over_party_roles(parties: list[Json], earlier_roles: dict[str, list[s
 def _build_common_fields(scope: DatasetScope, entry: Disclosure) -> Json:
     """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `entry`."""
     return {
-        "ocid": building_blocks.ocid(entry.about),
-        "id": building_blocks.release_id(entry),
+        "ocid": building_blocks.ocid(entry.about, scope.ocds_prefix),
+        "id": building_blocks.release_id(entry, scope.ocds_prefix),
         "date": instant(entry.at),
         "tag": [],
         "initiationType": "tender",
@@ -74,7 +74,7 @@ def _build_planning_release(scope: DatasetScope, history: ProjectHistory, entry:
         "id": f"{scope.place}-{scope.year}",
         "amount": amount(total_fen),
         "project": history.title,
-        "projectID": building_blocks.project_id(history.code),
+        "projectID": building_blocks.project_id(history.code, scope.oc4ids_prefix),
         "uri": f"{scope.base}/projects/{history.code}",
     }
     return {
@@ -325,7 +325,7 @@ def iter_by_project(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
     """Yield (ocid, releases) for each project in the dataset that has OCDS releases."""
     for code in data.lives:
         if data.is_mine(code) and (releases := of_project(data, code)):
-            yield building_blocks.ocid(code), releases
+            yield building_blocks.ocid(code, data.where.ocds_prefix), releases
 
 
 def _format_invitation_title(code: str, number: int) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
@@ -28,6 +29,8 @@ class Dataset:
     told: Sequence[Disclosure]
     only: str = ""
     """A project's code if the files cover only that project."""
+    revisions: Sequence[datetime] = field(default=(), kw_only=True)
+    """For subscribed feeds: when the area's earlier entries began to read differently, oldest first."""
     earlier: bool = field(default=False, kw_only=True)
     """Read the log as the earliest releases did."""
     firms_mixed: bool = field(default=False, kw_only=True)
@@ -107,6 +110,10 @@ class Dataset:
     def newest(self) -> datetime:
         """Return the time of the newest entry (the epoch if none). Files use this instead of the current time."""
         return max((entry.at for entry in self.told), default=datetime.fromtimestamp(0, UTC))
+
+    def list_revisions(self, since: datetime) -> Sequence[datetime]:
+        """Return the revisions that may have changed an entry published at `since`."""
+        return self.revisions[bisect_left(self.revisions, since) :]
 
     @property
     def as_of(self) -> date:

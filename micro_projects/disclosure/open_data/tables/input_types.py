@@ -53,6 +53,9 @@ class DatasetScope:
     base: str
     """The base URL, such as `https://host`, without a trailing slash."""
     batch: int = 1
+    ocds_prefix: str = ""
+    oc4ids_prefix: str = ""
+    """The publisher's registered prefixes, if any."""
 
     @property
     def folder(self) -> str:

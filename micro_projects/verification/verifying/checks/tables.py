@@ -199,7 +199,7 @@ def _infer_publisher(scope: str, data_files: Mapping[str, bytes]) -> DatasetScop
     """Return the community, year, office and base URL needed to regenerate the open data of the evidence bundle for
     `scope`.
 
-    Area names and the base URL are not in the log, so they are read from the bundle's data files in `data_files`.
+    Area names, the base URL and identifier prefixes are not in the log, so they are read from `data_files`.
     """
     all_text = b"\n".join(
         data_files[name] for name in sorted(data_files) if name.endswith((".json", ".atom", ".ics"))
@@ -228,6 +228,8 @@ def _infer_publisher(scope: str, data_files: Mapping[str, bytes]) -> DatasetScop
         budget_year,
         extract_value(r'"dictionary": "([^"]*)/open-data/dictionary.json"'),
         batch,
+        extract_value(r'"ocid": "(ocds-[a-z0-9]+)-'),
+        extract_value(r'"(?:id|projectID)": "(oc4ids-[a-z0-9]+)-'),
     )
 
 
