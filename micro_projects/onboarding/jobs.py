@@ -15,22 +15,21 @@ from micro_projects.web.formatting import ZONE
 
 
 def find_addable_years(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler work item for each year whose holidays are missing from the calendar and available in the
-    `holidays` package.
+    """Yield a scheduler work item for each year whose announced or statutory holidays are missing from the
+    calendar and available in the `holidays` package.
 
     It is backdated so that notice periods are extended before any ends.
     """
     missing = queries.holidays_missing(now)
     for year in missing if missing and queries.is_founded() else ():
-        if calendar_source.is_announced(year) and calendar_source.complete_year(
-            year, place_queries.standing_calendar()
-        ):
-            yield Due(str(year), datetime(year - 1, 11, 1, tzinfo=ZONE))
+        if calendar_source.complete_year(year, place_queries.standing_calendar()):
+            key = str(year) if calendar_source.is_announced(year) else f"{year}:statutory"
+            yield Due(key, datetime(year - 1, 11, 1, tzinfo=ZONE))
 
 
 def add_holidays(due: Due, now: datetime) -> None:
     """Add the due year's holidays and publish the new calendar version, as an administrator's import would."""
-    days = calendar_source.complete_year(int(due.key), place_queries.standing_calendar())
+    days = calendar_source.complete_year(int(due.key.partition(":")[0]), place_queries.standing_calendar())
     require_due(days)
     lines = [
         place_actions.DayLine(day.on, day.working, day.name, day.source, day.provisional) for day in days

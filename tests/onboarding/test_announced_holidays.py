@@ -66,7 +66,7 @@ def test_upgrade_adds_and_discloses_2027_holidays_once(upgrade, inside, clock):
         return notice_period(datetime(2027, 2, 3, 9, tzinfo=ZONE), 5, place_queries.calendar()).last_day
 
     before = place_queries.standing_calendar()
-    assert last_day() == date(2027, 2, 10)
+    assert last_day() == date(2027, 2, 12)
     upgrade()
     assert last_day() == date(2027, 2, 17)
     assert not list(integrity.holidays())
@@ -105,6 +105,29 @@ def test_upgrade_does_not_change_year_fully_entered_by_staff(upgrade, provisiona
     before = place_queries.standing_calendar()
     upgrade()
     assert place_queries.standing_calendar() == before
+
+
+@pytest.mark.founded
+def test_a_year_stored_with_fixed_holidays_only_gains_the_statutory_ones_and_then_the_notice(
+    inside, clock, upgrade
+):
+    source = "尚未公布：周一至周五，法定固定日期放假"
+    with begin_write() as now:
+        actions.import_calendar(
+            CLOCK_ACTOR, [actions.DayLine(date(2027, 1, 1), False, "元旦", source, True)], now
+        )
+    import_days(Day(date(2027, 3, 8), False, "区庆", "区政府通知", False))
+    version = place_queries.calendar().version
+    clock.move_to(UPGRADED.replace(day=1))
+    tick(inside)
+    db.session.rollback()
+    calendar = place_queries.calendar()
+    assert [day for day in range(8, 13) if not calendar.is_working_day(date(2027, 2, day))] == [8]
+    assert 2027 in calendar.provisional
+    assert place_queries.edition(version).is_working_day(date(2027, 2, 8))
+    upgrade()
+    assert not place_queries.calendar().is_working_day(date(2027, 2, 12))
+    assert not place_queries.calendar().is_working_day(date(2027, 3, 8))
 
 
 def test_completing_year_includes_moved_days_of_previous_december():

@@ -81,5 +81,5 @@ def test_new_working_weekend_does_not_shorten_running_deadline(
         lines = [actions.DayLine(day, working, "春节", "a notice", False) for day, working in other.items()]
         actions.import_calendar(CLOCK_ACTOR, lines, at)
     assert format_deadline("2027-01-25", 5) == "2027年2月1日 周一 24:00"
-    assert format_deadline("2027-01-25", 10) == "2027年2月9日 周二 24:00"
+    assert format_deadline("2027-01-25", 10) == "2027年2月10日 周三 24:00"
     assert format_deadline("2027-01-26", 4) == "2027年1月31日 周日 24:00"

@@ -1,7 +1,7 @@
 """Default calendar data: official holidays for announced years, and a provisional estimate for the others.
 
 Announced years come from the State Council's annual notice, via the `holidays` package. The estimate is Monday to
-Friday minus the holidays with fixed dates.
+Friday minus the statutory holidays; only the swapped days must wait for the notice.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ YEARS = range(2025, 2028)
 """The years a new district starts with."""
 
 ANNOUNCED = f"国务院办公厅放假安排 (holidays {version('holidays')})"  # zh only
-STAND_IN = "尚未公布：周一至周五，法定固定日期放假"  # zh only
+STAND_IN = "尚未公布：周一至周五，法定节假日放假"  # zh only
+_FORMER_STAND_IN = "尚未公布：周一至周五，法定固定日期放假"  # zh only
 
 _FESTIVALS = ("元旦", "春节", "清明节", "劳动节", "端午节", "中秋节", "国庆节")  # zh only
-# Fixed dates from 全国年节及纪念日放假办法 (2024). The other holidays move each year and must wait for the
-# notice.
-_FIXED = {(1, 1): "元旦", (5, 1): "劳动节", (5, 2): "劳动节"} | {(10, day): "国庆节" for day in (1, 2, 3)}
+_FIXED = frozenset({(1, 1), (5, 1), (5, 2), (10, 1), (10, 2), (10, 3)})
+"""The only holidays in a stored year whose source is `_FORMER_STAND_IN`."""
 
 
 class Row(NamedTuple):
@@ -55,25 +55,32 @@ def is_announced(year: int) -> bool:
 
 
 def complete_year(year: int, standing: CurrentCalendar) -> list[Day]:
-    """Return the days to import to give a newly announced `year` its holidays, preserving days that staff entered.
+    """Return the days to import to give `year` its announced or else its statutory holidays, preserving days that
+    staff entered.
 
-    Empty if the year is already final or staff entered a full table for it.
+    Empty if the year has them already or staff entered a full table for it.
     """
-    source, provisional = standing.years.get(year, (STAND_IN, True))
-    from_stand_in = year in standing.years and source.startswith(STAND_IN)
+    source, provisional = standing.years.get(year, ("", True))
+    stand_in = next((text for text in (STAND_IN, _FORMER_STAND_IN) if source.startswith(text)), "")
+    is_final = is_announced(year)
     own_days = sum(on.year == year for on in standing.days)
-    if not provisional or (not from_stand_in and own_days >= calendar_file.ANNOUNCED):
+    if not provisional or (not stand_in and own_days >= calendar_file.ANNOUNCED):
         return []
-    staff_source = source.removeprefix(STAND_IN).lstrip("；")
-    source = f"{ANNOUNCED}；{staff_source}" if staff_source else ANNOUNCED
+    if stand_in == STAND_IN and not is_final:
+        return []
+    staff_source = source.removeprefix(stand_in).lstrip("；")
+    source = "；".join(filter(None, (ANNOUNCED if is_final else STAND_IN, staff_source)))
     days = []
     for row in rows([year]):
         weekday = row.date.weekday() < 5
         current = standing.days.get(row.date) or Row(row.date, weekday, "", source, provisional)
-        default = _build_provisional_day(row.date).working if from_stand_in else weekday
+        default = _build_provisional_day(row.date).working if stand_in == STAND_IN else weekday
+        if stand_in == _FORMER_STAND_IN and (row.date.month, row.date.day) in _FIXED:
+            default = False
         chosen = row if current.working == default else current
-        days.append(Day(row.date, chosen.working, chosen.name, source, provisional=False))
-    return calendar_file.merge_days([*_find_new_december_days(year - 1, standing), *days], standing).days
+        days.append(Day(row.date, chosen.working, chosen.name, source, provisional=not is_final))
+    december = _find_new_december_days(year - 1, standing) if is_final else []
+    return calendar_file.merge_days([*december, *days], standing).days
 
 
 def _find_new_december_days(year: int, current: CurrentCalendar) -> list[Day]:
@@ -115,6 +122,20 @@ def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
     return days
 
 
+@cache
+def _load_statutory_days(year: int) -> Mapping[date, str]:
+    """Return the names of a year's holidays under 全国年节及纪念日放假办法, without days given in lieu."""
+    import holidays
+
+    table = holidays.country_holidays("CN", years=year, language="zh_CN", expand=False, observed=False)
+    return {
+        day: festival
+        for day, label in table.items()
+        for festival in _FESTIVALS
+        if festival in label.replace("除夕", "春节")  # zh only
+    }
+
+
 def _build_official_day(day: date) -> Row:
     """Return a day according to the official holiday notice."""
     working, name = _load_special_days(day.year).get(day, (day.weekday() < 5, ""))
@@ -122,6 +143,6 @@ def _build_official_day(day: date) -> Row:
 
 
 def _build_provisional_day(day: date) -> Row:
-    """Return a provisional day: Monday to Friday are worked, except holidays with fixed dates."""
-    name = _FIXED.get((day.month, day.day), "")
+    """Return a provisional day: Monday to Friday are worked, except statutory holidays."""
+    name = _load_statutory_days(day.year).get(day, "")
     return Row(day, not name and day.weekday() < 5, name, STAND_IN, provisional=True)

@@ -74,8 +74,14 @@ def test_a_year_not_announced_is_provisional_in_every_row():
     assert all(row.provisional and "尚未公布" in row.source for row in future.values())
     off = {day for day, row in future.items() if not row.working and day.weekday() < 5}
     fixed = {(1, 1), (5, 1), (5, 2), (10, 1), (10, 2), (10, 3)}
-    assert off == {date(2099, m, d) for m, d in fixed if date(2099, m, d).weekday() < 5}
+    assert off > {date(2099, m, d) for m, d in fixed if date(2099, m, d).weekday() < 5}
     assert future[date(2099, 10, 1)].name == "国庆节"
+
+
+def test_a_year_not_announced_has_the_statutory_holidays():
+    assert [f"{row.date:%m%d}" for row in rows([2028]) if row.name] == (
+        "0101 0125 0126 0127 0128 0404 0501 0502 0528 1001 1002 1003".split()
+    )
 
 
 # ── the notice period ────────────────────────────────────────────────────────
