@@ -42,6 +42,27 @@ def get_refusal_code(text: str | bytes, **balances: Money) -> str:
     return refusal.value.refusal.code
 
 
+def test_a_payment_and_its_return_in_no_clear_order_need_the_balances() -> None:
+    text = (
+        "交易日期,借方金额,贷方金额,余额,摘要,流水号\n"
+        "2026-03-13,,4000.00,100000.00,退汇,A003\n"
+        "2026-03-13,4000.00,,96000.00,P1,A002\n"
+    )
+    assert get_refusal_code(text) == "statement_order_unclear"
+    statement = parse_single_statement(text, opening=Money.yuan(100_000))
+    assert [line.serial for line in statement.lines] == ["A002", "A003"]
+    assert statement.closing == Money.yuan(100_000)
+
+
+def test_an_empty_balance_is_reported_by_its_row() -> None:
+    text = PLAIN.replace("96000.00", "")
+    with pytest.raises(Refused) as refused:
+        parse_single_statement(text)
+    assert (refused.value.refusal.code, refused.value.facts["rows"]) == ("balance_missing", "2")
+    balances = {"opening": Money.yuan(100_000), "closing": Money.yuan(96_500)}
+    assert len(parse_single_statement(text, **balances).lines) == 2
+
+
 def test_plain_statement_yields_balances_dates_and_lines() -> None:
     read = parse_single_statement(PLAIN)
     assert (read.opening, read.closing) == (Money.yuan(100_000), Money.yuan(96_500))

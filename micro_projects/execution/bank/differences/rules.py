@@ -91,7 +91,8 @@ def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[U
     """Build the comparison from amounts on both sides (`shown`), in the ledger only (`open_`) and at the bank only
     (`lines`). Explained bank lines are listed separately and excluded from the bank total.
     """
-    missing = without_undone(open_)
+    # A cut lowers what may be spent. It reaches the bank only if the money is sent back, and is matched then.
+    missing = [movement for movement in without_undone(open_) if movement.act != "cut"]
     unknown = [line for line in lines if line.ground in ("", STRUCK)]
     ledger = [*shown, *(movement.amount for movement in missing)]
     bank = [*shown, *(line.amount for line in unknown)]

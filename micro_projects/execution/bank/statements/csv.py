@@ -47,6 +47,18 @@ NEEDS_BALANCES = Refusal(
     N_("请按纸质或网银对账单，在下方填写期初余额和期末余额后重新上传。"),
     422,
 )
+_BALANCE_MISSING = Refusal(
+    "balance_missing",
+    N_("第 %(rows)s 行缺少余额，无法核对流水是否完整。"),
+    NEEDS_BALANCES.next,
+    422,
+)
+_ORDER_UNCLEAR = Refusal(
+    "statement_order_unclear",
+    N_("这些流水发生在同一天，正序和倒序的余额都能衔接，无法判断先后。"),
+    NEEDS_BALANCES.next,
+    422,
+)
 QUIET = Refusal(
     "no_lines",
     N_("文件中没有流水记录。"),
@@ -169,9 +181,14 @@ def _parse_table(
         return ParseResult(
             (_build_empty_statement(table.above, today, opening, closing, account),), notes=notes
         )
-    ordered, broken = _order_by_running_balance(
-        lines, _is_newest_first(rows, lines[0], lines[-1], opening, closing)
-    )
+    without_balance = [line.line for line in lines if line.balance is None]
+    if 0 < len(without_balance) < len(lines) and (opening is None or closing is None):
+        raise Refused(_BALANCE_MISSING, rows=format_rows(without_balance))
+    looks_reversed = _is_newest_first(rows, lines[0], lines[-1], opening, closing)
+    has_direction = looks_reversed or _is_newest_first(rows, lines[-1], lines[0], opening, closing)
+    if not has_direction and opening is None and closing is None:
+        require(not _fits_both_ways(lines), _ORDER_UNCLEAR)
+    ordered, broken = _order_by_running_balance(lines, looks_reversed)
     if broken:
         return ParseResult(faults=(Fault(broken, BREAKS),))
     statement = replace(
@@ -497,6 +514,11 @@ def _is_newest_first(
         return line.on, not opens, line.balance == closing, time, has_sequential_serials and line.serial
 
     return get_recency_key(first) > get_recency_key(last)
+
+
+def _fits_both_ways(lines: Sequence[StatementLine]) -> bool:
+    """Return whether the balances follow in both orders but end differently, as for a payment and its return."""
+    return lines[0].balance != lines[-1].balance and not any(map(_find_balance_breaks, (lines, lines[::-1])))
 
 
 def _order_by_running_balance(
