@@ -34,7 +34,8 @@ _STAGE_WORDS = (
     ),
     (
         "acceptance",
-        f"(已?({_DONE}))?((待|未|正在)(验收|结算|决算|付款|付尾款)|(验收|结算|整改)中)|awaitingacceptance",  # zh only
+        f"(已?({_DONE}))?((待|未|正在)(验收|结算|决算|付款|付尾款)|(验收|结算|整改)中)"  # zh only
+        "|(complete)?awaitingacceptance",
     ),
     (
         "finished",

@@ -31,6 +31,8 @@ def test_ledger_with_merged_cells_is_previewed_in_yuan():
     [
         ("已完工结算", ["finished"]),
         ("已完工（待验收）", ["acceptance"]),
+        ("完工待验收", ["acceptance"]),
+        ("Complete， awaiting acceptance", ["acceptance"]),
         ("完成60%", ["executing"]),
         ("已取消", ["terminated"]),
         ("未完成", []),
