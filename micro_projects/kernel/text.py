@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Sequence
-from itertools import pairwise
+from collections.abc import Iterator, Sequence
+from itertools import groupby, pairwise
 from unicodedata import category, normalize
 
 from micro_projects.kernel.rare_characters import is_letter
@@ -26,6 +26,17 @@ _SELECTORS = re.compile("[\ufe00-\ufe0f\U000e0100-\U000e01ef]")
 _ORDINARY = re.compile("[ -~\u4e00-\u9fff\u3001\u3002\uff08\uff09\uff0c\uff1a\uff1b]*")
 _BREAKS = re.compile("\r\n|[\r\x0b\x0c\x85\u2028\u2029]")
 _WORD_BULLET = re.compile("^[\uf020-\uf0ff] ")  # Word's list markers are private characters of a symbol font
+_SYMBOLS = {
+    chr(0xF000 + code): sign
+    for code, sign in zip(
+        bytes.fromhex("25 2b 2d 3c 3d 3e 44 46 57 66 6d 70 7e a2 a3 ae b0 b1 b2 b3 b4 b8 b9 bb"),
+        "%+−<=>ΔΦΩφμπ∼′≤→°±″≥×÷≠≈",
+        strict=True,
+    )
+}
+"""The signs of Word's Symbol font. Rare characters in names share these codes, so only formulas are converted."""
+_SYMBOL = f"[{''.join(_SYMBOLS)}]"
+_SYMBOL_IN_FORMULA = re.compile(f"(?<=[0-9A-Za-z]){_SYMBOL}|{_SYMBOL}(?=[0-9A-Za-z])|(?<= ){_SYMBOL}(?= )")
 _LIKE_DIGITS = "¹²³¼-¾\u2070\u2074-\u2079\u2080-\u2089\u2150-\u215f\u2189①-⒛⓪㉑-㉟㊱-㊿"
 _BESIDE_DIGITS = re.compile(
     rf"((?<=[\d.{_LIKE_DIGITS}])[{_LIKE_DIGITS}]|[{_LIKE_DIGITS}](?=[\d{_LIKE_DIGITS}]))"
@@ -44,13 +55,32 @@ def clean_line(typed: str) -> str:
     """Return the text as one NFC line with collapsed whitespace and no control, bidi or zero-width characters."""
     if _ORDINARY.fullmatch(typed):
         return " ".join(typed.split())  # fast path: imports can have millions of plain cells
-    return normalize("NFC", " ".join(_strip_invisible(typed).split()))
+    line = normalize("NFC", " ".join(_strip_invisible(typed).split()))
+    return _SYMBOL_IN_FORMULA.sub(lambda match: _SYMBOLS[match[0]], line)
 
 
 def clean_paragraphs(typed: str) -> str:
     """Apply `clean_line` to each line, collapsing runs of blank lines and trimming them at both ends."""
-    lines = [_WORD_BULLET.sub("• ", clean_line(line)) for line in _BREAKS.sub("\n", typed).split("\n")]
+    typed_lines = _mark_empty_cells(_BREAKS.sub("\n", typed).split("\n"))
+    lines = [_WORD_BULLET.sub("• ", clean_line(line)) for line in typed_lines]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
+
+
+def _mark_empty_cells(lines: Sequence[str]) -> Iterator[str]:
+    """Put a dash in the empty cells of a pasted table, or the next value would read as that column's."""
+    for _tabs, block in groupby(lines, lambda line: line.count("\t")):
+        rows = [line.split("\t") for line in block]
+        # Only under headings: a list of people and phone numbers is parsed, and must stay as it is.
+        is_table = sum(bool(cell.strip()) for cell in rows[0]) > 1 and not re.search(
+            r"\d\d", "".join(rows[0])
+        )
+        is_used = [is_table and any(map(str.strip, column)) for column in zip(*rows, strict=True)]
+        for row in rows:
+            is_blank = not "".join(row).strip()
+            yield " ".join(
+                "—" if used and not is_blank and not cell.strip() else cell
+                for cell, used in zip(row, is_used, strict=True)
+            )
 
 
 _NOTHING = frozenset({"", "无", "暂无", "没有", "不涉及", "不适用", "no", "none", "na"})  # zh only
