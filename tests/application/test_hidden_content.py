@@ -115,5 +115,4 @@ def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
         body = unpacked(client.get(path).data)
         found += [(path, kind, text) for text, (kind, _) in hidden.items() if text and text.encode() in body]
     # Text that a notice already quoted is in the signed log, and only a redaction removes it.
-    log_pages = ("/evidence/", "/redactions/copies/")  # on the latter an officer requests that redaction
-    assert [hit for hit in found if not (hit[0].startswith(log_pages) and hit[2].encode() in logged)] == []
+    assert [hit for hit in found if not (hit[0].startswith("/evidence/") and hit[2].encode() in logged)] == []

@@ -46,7 +46,7 @@ from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.web.access import NOT_ALLOWED, permit
+from micro_projects.web.access import NOT_ALLOWED, may, permit
 
 
 def report(by: Actor, words: Contribution | rules.PostKey, ground: str, text: str, now: datetime) -> Report:
@@ -246,7 +246,10 @@ def _mask_post(review: ModerationReview, now: datetime) -> None:
 def _show_again(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Put a post back, and restart the time to answer or second it."""
     signed_copies.withdraw_requests(by, review.token, now)
-    signed_copies.appeal_redactions(by, review.token, now)
+    content = review_queries.get_contribution_text(review.kind, review.said_id)
+    original = content._replace(text="\n\n".join(mask_queries.list_originals(review.token)))
+    deciders = review_queries.find_deciders(rules.PostKey(review.kind, review.said_id), original, (), now)
+    signed_copies.appeal_redactions(by, review.token, now, concerned_ids=deciders.apart)
     mask_actions.lift(review.token)
     ruleset = cycle_queries.ruleset_of(review.place_id)
     if days := {"question": ruleset.answer_days, "proposal": ruleset.seconding_days}.get(review.kind):
@@ -467,12 +470,16 @@ def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit.
 
     A hidden proposal still has to be screened, put to the council and approved, so every office may view it.
-    So may a problem report's handler, a finding's addressees, and auditors for all oversight.
+    So may a problem report's handler, a finding's addressees, auditors for all oversight, and the offices
+    that must decide on its redaction.
     """
     decider_ids = {row.by_id for row in review_queries.decisions(review.id).values()}
     if by.id in decider_ids or (review.state in rules.WAITING and may_decide(by, review, now)):
         return True
     if review.kind == "proposal" and by.holds(frozenset(rules.CHAIN), review.path):
+        return True
+    may_redact = may(by, "redaction.request", review.place_id, review.path)
+    if may_redact and signed_copies.is_redaction_undecided(review.token):
         return True
     is_auditor = by.holds(frozenset({"auditor"}), review.path)
     if oversight := hookspecs.find_oversight(rules.PostKey(review.kind, review.said_id), now):

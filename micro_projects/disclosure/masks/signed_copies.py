@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime
 
 from sqlalchemy import select
@@ -92,9 +93,25 @@ def withdraw_requests(by: Actor, cause: str, now: datetime) -> None:
         audit_trail.apply_transition(row, MACHINE, "decline", by=actor, at=now, code=row.code)
 
 
-def appeal_redactions(by: Actor, cause: str, now: datetime) -> None:
-    """Appeal the confirmed redactions of content that `by` is restoring, which would otherwise destroy it."""
+def is_redaction_undecided(cause: str) -> bool:
+    """Return whether an office has yet to request or confirm the redaction of hidden content."""
+    is_pending = any(mask.pending_ground for mask in queries.list_masks(cause))
+    return is_pending or bool(redaction_queries.list_requested(cause))
+
+
+def appeal_redactions(by: Actor, cause: str, now: datetime, *, concerned_ids: Collection[int] = ()) -> None:
+    """Appeal the confirmed redactions of content that `by` is restoring, which would otherwise destroy it.
+
+    One that somebody concerned requested or confirmed rested on the impartial hiding alone, so it ends with it.
+    """
     sealed = [row for row in redaction_queries.list_in_force(cause) if row.state == "hidden"]
+    lapsed = [
+        row
+        for row in sealed
+        if row.ground != "court" and (row.requested_by in concerned_ids or row.confirmed_by in concerned_ids)
+    ]
+    redaction_actions.restore_with_hiding(by, lapsed, HIDING_REVERSED, now)
+    sealed = [row for row in sealed if row.state == "hidden"]
     for row in sealed:
         if row.appeal_until and row.appeal_until <= now:  # the scheduler has yet to extend it
             redaction_actions.lengthen(CLOCK_ACTOR, row, now, is_reversed=True)

@@ -34,7 +34,7 @@ from micro_projects.disclosure.redactions.correction_copies import (
 )
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -332,12 +332,16 @@ def _require_impartial_rejection(by: Actor, row: Redaction, now: datetime) -> No
     )
 
 
-def _decide_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
-    permit(by, "redaction.decide_appeal", row.place_id, row.path)
+def _close_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
     for open_appeal in queries.open_appeals(row.id):
         open_appeal.decided_by = by.id
         open_appeal.decided_at = now
         open_appeal.upheld = upheld
+
+
+def _decide_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
+    permit(by, "redaction.decide_appeal", row.place_id, row.path)
+    _close_appeals(by, row, upheld, now)
     audit_trail.write_audit_entry(
         by, "redaction.decide_appeal", _get_audit_subject(row), now, code=row.code, upheld=upheld
     )
@@ -348,6 +352,21 @@ def _decide_appeals(by: Actor, row: Redaction, upheld: bool, now: datetime) -> N
         _disclose_about_redaction(
             row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": False}
         )
+
+
+def restore_with_hiding(by: Actor, rows: Sequence[Redaction], reason: str, now: datetime) -> None:
+    """Restore redactions that lapse because `by` has reversed the hiding behind them, and uphold their appeals."""
+    mask_actions.lift(*(row.code for row in rows))
+    for row in rows:
+        permit(by, "redaction.appeal", row.place_id, row.path)
+        if not queries.open_appeals(row.id):
+            _store_appeal(by, row, reason, now)
+        appeals = queries.open_appeals(row.id)
+        _close_appeals(by, row, True, now)
+        # They lapse with the hiding, also when whoever reverses it holds neither office.
+        restore(by if queries.offices_of(by, row.path) else CLOCK_ACTOR, row, now)
+        appellant_ids = {upheld.person_id for upheld in appeals} - {by.id}
+        _notify_people(appellant_ids, row, build_message(UPHELD, code=row.code), now)
 
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:

@@ -104,7 +104,10 @@ def _render_redaction_page(
 
 
 def describe_parts(parts: Mapping[LogEntry, set[str]]) -> list[dict[str, Any]]:
-    """Return each entry's link and an excerpt of each of its named parts, in the order of the log."""
+    """Return each entry's link and an excerpt of each of its named parts, in the order of the log.
+
+    Hidden text stays masked: it is read on its review's page, where each reading is counted.
+    """
     return [
         {
             "url": url_for(
@@ -113,7 +116,7 @@ def describe_parts(parts: Mapping[LogEntry, set[str]]) -> list[dict[str, Any]]:
             "index": entry.index,
             "kind": display.kind_name(entry.kind),
             "parts": [
-                _("：").join((part_name(name), _build_excerpt(name, part.media, part.body or b"")))
+                _("：").join((part_name(name), _build_excerpt(name, part.media, part.shown_body or b"")))
                 for name, part in queries.content(entry.log_id, entry.index).items()
                 if name in parts[entry]
             ],
@@ -169,7 +172,9 @@ def _fill_part_choices(form: RequestRedaction, entry: LogEntry) -> RequestRedact
     """Fill the form's choices with the entry's redactable parts and files, and return it."""
     content = queries.content(entry.log_id, entry.index)
     form.parts.choices = [
-        SelectChoice(name, _("：").join((part_name(name), _build_excerpt(name, part.media, part.body))))
+        SelectChoice(
+            name, _("：").join((part_name(name), _build_excerpt(name, part.media, part.shown_body or b"")))
+        )
         for name, part in sorted(content.items(), key=lambda item: part_sort_key(item[0]))
         if part.body is not None
     ]

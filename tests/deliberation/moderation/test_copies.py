@@ -12,7 +12,7 @@ from builders import conditions
 from builders.objections import Objecting, latest_notice
 from builders.proposals import Story
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
-from micro_projects.deliberation.moderation.models import Contribution, ModerationReview
+from micro_projects.deliberation.moderation.models import Contribution, HiddenReading, ModerationReview
 from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -78,7 +78,14 @@ def test_review_locates_passage_quoted_in_notice_for_redaction(story: Story) -> 
     hides(visits, review, "personal")
     copies = review.replace("/words/reviews/", "/redactions/copies/")
     assert copies in visits.opens("officer", review).html
-    assert visits.sees("officer", copies).count(INSULT) == 2
+    assert INSULT not in visits.sees("officer", copies)
+    assert visits.sees("officer", copies).count("（已隐藏）") == 2
+    request = visits.presses("officer", copies, copies)
+    assert INSULT not in request.text
+    assert INSULT in visits.presses("district", review, "/words", reason="确认遮盖前核对。").text
+    assert db.session.query(HiddenReading).count() == 1
+    visits.presses("district", request.path, "/confirm")
+    visits.sends("district", f"{review}/words", 403, reason="再看一次。")
 
 
 def corrects(story: Story, visits: Objecting, proposal: Proposal, token: str) -> None:

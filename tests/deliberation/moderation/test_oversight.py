@@ -4,12 +4,15 @@ from io import BytesIO
 from zipfile import ZipFile
 
 import pytest
+from sqlalchemy import select
 
 from builders.corrections import CorrectionForms
 from builders.oversight import SupervisionScenario
 from builders.visitors import Visits
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.redactions.models import Redaction
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write
@@ -115,6 +118,20 @@ def test_a_redacted_finding_stays_readable_and_its_addressees_cannot_keep_it_red
     draft = ZipFile(BytesIO(CorrectionForms(works).read("/reports/FT-LH/2026/audit.docx", "auditor").file))
     assert "可在该发现事项的页面查看" in draft.read("word/document.xml").decode()
     pages.presses("moderator", review, "/decide", outcome="keep", reason="属于监督意见。")
+    # No third officer is needed, whom a small council would not have.
+    assert FACT in pages.sees("", page)
+    assert db.session.scalars(select(Redaction.state)).all() == ["restored"]
+    assert findings() == []
+
+
+def test_a_court_ordered_redaction_outlasts_the_hiding_until_its_own_appeal(works, pages):
+    page, post = raise_finding(works)
+    review = pages.sends("moderator", f"{post}/hide", **HIDE)
+    copies = review.replace("/words/reviews/", "/redactions/copies/")
+    redaction = pages.sends("officer", copies, ground="court", reference="（2026）粤0304民初1号")
+    pages.presses("district", redaction, "/confirm")
+    pages.presses("moderator2", review, "/decide", outcome="keep", reason="属于监督意见。")
+    assert FACT not in pages.sees("", page)
     assert "不得驳回" in pages.presses("officer2", redaction, "/decide", 403, upheld="no").text
     pages.presses("officer2", redaction, "/decide", upheld="yes")
     assert FACT in pages.sees("", page)
