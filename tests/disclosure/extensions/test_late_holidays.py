@@ -25,6 +25,11 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 FESTIVAL = {date(2027, 2, day): False for day in range(5, 13)}
 
 
+@pytest.fixture(autouse=True)
+def calendar_without_festival(story):
+    holidays.enter({day: day.weekday() < 5 for day in FESTIVAL})
+
+
 @pytest.fixture
 def d1(story):
     """Posted on Wednesday 3 February 2027, by a calendar without the Spring Festival: until Wednesday the tenth."""

@@ -2,7 +2,6 @@
 
 import json
 import re
-from dataclasses import replace
 from datetime import timedelta
 from zipfile import ZipFile
 
@@ -20,6 +19,12 @@ from micro_projects.settings import WrongSetting, from_environment
 from micro_projects.verification.evidence import bundle
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+@pytest.fixture
+def environment(environment):
+    prefixes = {"MICRO_PROJECTS_OCDS_PREFIX": "ocds-a1b2c3", "MICRO_PROJECTS_OC4IDS_PREFIX": "oc4ids-d4e5f6"}
+    return environment | prefixes
 
 
 def read_versions(client):
@@ -51,13 +56,7 @@ def test_hiding_redacting_and_restoring_each_modify_subscribed_feeds(inside, cli
         assert list(values) == sorted(set(values))
 
 
-def test_registered_prefixes_start_every_identifier_and_the_bundle_verifies(
-    inside, clock, founded, monkeypatch, tmp_path
-):
-    settings = replace(
-        inside.extensions["settings"], ocds_prefix="ocds-a1b2c3", oc4ids_prefix="oc4ids-d4e5f6"
-    )
-    monkeypatch.setitem(inside.extensions, "settings", settings)
+def test_registered_prefixes_start_every_identifier_and_the_bundle_verifies(inside, clock, founded, tmp_path):
     works = Works(inside, clock, founded).begin().to_execution()
     sign_due(inside)
     path = tmp_path / "bundle.zip"
