@@ -137,6 +137,7 @@ def test_co_author_is_named_and_told_of_amendment_and_withdrawal(
     assert "有新进展：已撤回" in Objecting(story).sees("resident02", "/letters")
 
 
+@pytest.mark.each_database
 def test_co_author_stays_an_author_after_carry_over(story: Story, pair: tuple[Proposal, Proposal]) -> None:
     merge(story, *pair)
     carried = carry(story, pair[0])
@@ -147,6 +148,7 @@ def test_co_author_stays_an_author_after_carry_over(story: Story, pair: tuple[Pr
     assert list_links(story, "resident02", "已转入下一批") == [f"/proposals/{carried.code}"]
 
 
+@pytest.mark.each_database
 def test_earlier_discussion_is_linked_and_counted(story: Story, pair: tuple[Proposal, Proposal]) -> None:
     with begin_write() as now:
         comment_actions.comment(story.as_("resident20"), pair[1], "against", "软垫不耐晒。", now)
