@@ -60,7 +60,7 @@ def test_form_refuses_bad_dates_other_people_and_unopened_years(story, visits):
     for day in ("2026-03-20", "2027-12-31", "9999-12-31", "soon"):
         assert day in visits.sends("moderator", FORM, 422, cut_off=day)
     visits.sends("resident01", FORM, 403, cut_off="2026-04-30")
-    assert "尚未启动" in visits.sees("moderator", "/c/FT-LH/2027/batches/new", 409)
+    assert visits.sees("moderator", "/c/FT-LH/2027/batches/new", 409).refusal == "no_first_batch"
     assert len(queries.list_batches(story.cycle.place_id, 2026)) == 1
 
 

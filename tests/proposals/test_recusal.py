@@ -46,7 +46,7 @@ def test_officer_in_author_household_cannot_screen_proposal(story: Story) -> Non
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
         assert has_task(story, login, next_steps.SCREEN) is asked
         assert has_link(story, login, at, "/screening") is asked
-    assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/screening", 403)
+    assert Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/screening", 403).refusal == "own_interest"
 
 
 def test_worker_in_author_household_can_prepare_screening(story: Story) -> None:
@@ -77,7 +77,7 @@ def test_worker_in_author_household_cannot_assess_risk(story: Story) -> None:
     at = f"/proposals/{story.deliberating().code}/risk"
     grant_role(story, "worker", HOUSEMATE)
     assert [has_link(story, who, at, "/assess") for who in (HOUSEMATE, "worker1")] == [False, True]
-    assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/assess", 403)
+    assert Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/assess", 403).refusal == "own_interest"
 
 
 def test_officer_in_author_household_is_not_offered_opinion_form(story: Story) -> None:

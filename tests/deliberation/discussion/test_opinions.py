@@ -164,7 +164,7 @@ def test_author_and_their_household_cannot_give_opinion_on_proposal(story: Story
     db.session.rollback()
     assert (has_opinion_task(story, "officer"), has_opinion_task(story, "officer2")) == (False, True)
     form = f"/proposals/{proposal.code}/opinion/price"
-    assert "应当回避" in Visits(story.app, story.clock).sees("officer", form, 403)
+    assert Visits(story.app, story.clock).sees("officer", form, 403).refusal == "own_interest"
 
 
 def has_opinion_task(story: Story, who: str) -> bool:

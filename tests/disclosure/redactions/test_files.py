@@ -166,7 +166,7 @@ def test_only_public_files_of_same_area_can_be_redacted(works, pages: Visits) ->
         assert answer.headers["Cache-Control"] == "private, max-age=600"
     case = pages.sends("officer", form, parts=f"file:{kept[0]}", **WHY)
     pages.sends("district", f"{case}/confirm")
-    assert "已依法遮盖" in pages.sees("", address, 410)
+    assert pages.sees("", address, 410).refusal == "file_withheld"
     pages.sends("resident01", f"{case}/appeal", text="应当公开。")
     assert "data:application/pdf" in pages.sends("officer2", f"{case}/reveal", 200)
 

@@ -120,7 +120,7 @@ def test_conflicted_officer_cannot_refuse_variation_or_reject_acceptance(
 ) -> None:
     link_to_bidder(works.to_execution(), "officer2")
     pages.vary(-500)
-    assert "请管理员另行登记" in pages.press("officer2", "/variation/refuse", 403, reason="不该核减")
+    assert pages.press("officer2", "/variation/refuse", 403, reason="不该核减").refusal == "has_interest"
     pages.press("officer", "/variation/refuse", reason="不该核减")
     works.pass_days(1)
     works.verified(1, 2).asked_to_accept()
@@ -156,7 +156,7 @@ def test_resident_fault_report_task_survives_settlement(works: Works, pages: Pro
 
 def test_conflicted_officer_cannot_sign_contract(works: Works, pages: ProjectPages) -> None:
     link_to_bidder(works.born().registered().procuring().quoted().awarded(), "officer2")
-    assert "存在利害关系" in pages.press("officer2", "/contract", 403)
+    assert pages.press("officer2", "/contract", 403).refusal == "has_interest"
     pages.press("officer", "/contract")
     assert works.project.state == "contracted"
 
@@ -197,7 +197,7 @@ def test_project_page_omits_actions_barred_by_conflict_of_interest(works: Works,
 def test_conflicted_officer_cannot_pause_work_but_can_resume(works: Works, pages: ProjectPages) -> None:
     link_to_bidder(works.to_execution(), "officer2")
     fields = {"reason": "连日下雨", "until_on": (works.today() + timedelta(days=9)).isoformat()}
-    assert "存在利害关系" in pages.press("officer2", "/suspend", 403, **fields)
+    assert pages.press("officer2", "/suspend", 403, **fields).refusal == "has_interest"
     pages.press("officer", "/suspend", **fields)
     pages.press("officer2", "/resume", reason="雨停了")
 

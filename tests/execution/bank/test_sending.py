@@ -38,7 +38,10 @@ def test_unsent_advance_is_held_and_withdrawn_into_the_project(bank, tmp_path):
     assert list_steps(bank, "finance", "bank.") == list_steps(bank, "contractor1", "debt.") == []
     with refused("not_to_order"):
         bank.ordered(1)
-    assert "不得再支付" in visits.sees("officer", f"/projects/{bank.code}/payments/1/lift-hold", 409)
+    assert (
+        visits.sees("officer", f"/projects/{bank.code}/payments/1/lift-hold", 409).refusal
+        == "advance_unearned"
+    )
     bank.pass_days(1)
     assert "自当日起暂缓" in pages.press(
         "finance", "/payments/1/sent", 422, sent_via="cash", sent_on=str(bank.today())
@@ -59,10 +62,13 @@ def test_payment_with_the_bank_is_sent_and_cannot_be_withdrawn(bank):
     pages, visits = ProjectPages(bank), Visits(bank.app, bank.clock)
     assert list_steps(bank, "finance", "bank.") == ["bank.send_order"]
     visits.sends("finance", "/c/FT-LH/bank/orders/1/file", 200, form="xml")
-    assert "将其作废" in pages.press("finance", "/payments/1/reverse", 409, reason="没有付")
+    assert pages.press("finance", "/payments/1/reverse", 409, reason="没有付").refusal == "payment_in_order"
     visits.sends("finance", "/c/FT-LH/bank/orders/1/sent")
     assert read_figures(bank) == {"paid": 400_000, "sent": 400_000}
-    assert "已交付银行" in pages.press("finance", "/payments/1/reverse", 409, cause="unsent", reason="没有付")
+    assert (
+        pages.press("finance", "/payments/1/reverse", 409, cause="unsent", reason="没有付").refusal
+        == "payment_sent"
+    )
     with begin_write() as now:
         order_actions.not_paid(bank.as_("finance"), bank.place, order, [f"{bank.code}-P1"], "户名不符", now)
     assert read_figures(bank) == {"paid": 400_000, "unsent": 400_000}
@@ -141,7 +147,7 @@ def test_the_board_says_who_must_enter_the_account_that_a_payment_waits_for(bank
 def test_advance_can_be_repaid_only_once_it_was_sent(bank):
     pages = ProjectPages(bank.paid_advance().replaced())
     for amount in ("", "1000"):
-        assert "无法登记为已收回" in pages.press("finance", "/reclaim", 409, amount=amount)
+        assert pages.press("finance", "/reclaim", 409, amount=amount).refusal == "advance_never_sent"
     assert read_figures(bank) == {"paid": 400_000, "unsent": 400_000}
     pages.press("finance", "/payments/1/sent", sent_via="transfer")
     pages.press("finance", "/reclaim", amount="1000")

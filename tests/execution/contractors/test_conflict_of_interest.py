@@ -51,7 +51,7 @@ def test_conflicted_officer_cannot_confirm_payee_account(works: Works, tie) -> N
         contractor = bank_queries.contractor_in_finance_area(credit(1), works.as_("finance"))
         account_actions.confirm_account(works.as_("finance"), contractor, account, NUMBERS[1], "0000-1", now)
     visits, at = Visits(works.app, works.clock), f"/contractors/{credit(1)}/account"
-    assert "请管理员另行登记" in visits.sees("finance", at, 403)
+    assert visits.sees("finance", at, 403).refusal == "tied_to_firm"
     if tie is link_to_bidder:
         assert not find_task_lines(works.as_("finance"), works.now, "回拨电话")
         (task,) = find_task_lines(works.as_("admin"), works.now, "bank.check_account")

@@ -111,7 +111,7 @@ def test_increase_cannot_be_confirmed_after_milestone_is_verified(works: Works, 
 
 def test_variation_error_explains_that_all_milestones_are_verified(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2)
-    assert "如全部节点均已核实，金额不得再变更" in pages.vary(1_000, status=409)
+    assert pages.vary(1_000, status=409).refusal == "verified_already"
 
 
 def test_variation_amount_without_direction_is_rejected(works: Works, pages: ProjectPages) -> None:

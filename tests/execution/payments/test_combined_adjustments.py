@@ -55,7 +55,10 @@ def test_reclaiming_second_contract_advance_leaves_first_reversible(
     pages.press("officer", "/payments/1/reverse/confirm")
     assert get_contracted_balance(works) == Money.yuan(4_200)
     pages.press("finance", "/reclaim")
-    assert "不再冲回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")
+    assert (
+        pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符").refusal
+        == "advance_reclaimed"
+    )
 
 
 def test_year_end_waits_for_second_advance_even_if_first_was_repaid_late(

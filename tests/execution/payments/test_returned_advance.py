@@ -101,7 +101,10 @@ def test_partly_returned_advance_reduces_contractor_debt(works: Works, pages: Pr
     assert "¥1,800.00" in pages.read("finance", "/reclaim")
     pages.press("finance", "/reclaim")
     assert get_project_balances(works) == {"contracted": 0, "retention": 90, "paid": 4_110}
-    assert "已登记收回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")
+    assert (
+        pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符").refusal
+        == "advance_reclaimed"
+    )
     assert findings() == []
 
 
@@ -110,7 +113,7 @@ def test_repayment_cannot_be_recorded_while_advance_reversal_is_open(
 ) -> None:
     end_contract_after_advance(works, pages, "replaced", 3_000, 1_000)
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
-    assert "正在办理冲回" in pages.press("finance", "/reclaim", 409)
+    assert pages.press("finance", "/reclaim", 409).refusal == "reversal_open"
     pages.press("officer", "/payments/1/reverse/confirm")
     reverse_payment(pages, 2)
     assert get_project_balances(works) == {"contracted": 1_200, "retention": 90, "paid": 2_910}

@@ -44,7 +44,7 @@ def test_budget_increase_allows_one_more_invitation(works: Works, pages: Project
     pages.press("officer", "/reinvite")
     works.opened()
     assert "/reinvite" not in pages.opens("officer", "/procurement").html
-    assert "不得再次邀请" in pages.press("officer", "/reinvite", 409)
+    assert pages.press("officer", "/reinvite", 409).refusal == "already_reinvited"
 
 
 def test_suspended_contractor_is_not_invited_to_quote(works: Works, pages: ProjectPages) -> None:

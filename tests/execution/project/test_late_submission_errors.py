@@ -60,4 +60,4 @@ def test_late_quotation_withdrawal_gets_accurate_error(works: Works, visits: Vis
 
 
 def test_unknown_contractor_gets_specific_404_message(works: Works, visits: Visits) -> None:
-    assert "未找到该单位" in visits.sees("", "/contractors/91440300000000000X", 404)
+    assert visits.sees("", "/contractors/91440300000000000X", 404).refusal == "no_such_part"

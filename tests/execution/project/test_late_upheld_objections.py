@@ -185,7 +185,7 @@ def test_contract_deadline_cannot_change_after_overturned_acceptance(
     assert works.project.state == "rectifying"
     last = queries.milestone(works.project.id, 2)
     typed = {"milestone": last.id, "direction": "same", "reason": "整改要时间"}
-    assert "期限不得再变更" in pages.press("contractor1", "/vary", 422, days=str(days), **typed)
+    assert pages.press("contractor1", "/vary", 422, days=str(days), **typed).refusal == "days_fixed"
     assert queries.open_variation(works.project.id) is None
 
 

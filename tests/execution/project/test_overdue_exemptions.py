@@ -126,7 +126,7 @@ def test_advance_repayment_is_not_overdue_during_open_reversal(
 ) -> None:
     end_contract_after_advance(works, pages, how, 1_000, 3_000)
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
-    assert "正在办理冲回" in pages.press("finance", "/reclaim", 409)
+    assert pages.press("finance", "/reclaim", 409).refusal == "reversal_open"
     works.pass_days(40)
     assert (get_pending_step(works, "reclaim").due_at, get_pending_step(works, "reclaim").overdue_at) == (
         None,

@@ -77,7 +77,7 @@ def test_repair_can_be_reassigned_only_after_90_days(works: Works, pages: Projec
     start_third_party_repair(pages)
     works.pass_days(89)
     assert "/warranty/mend" not in pages.opens("officer", "/warranty").html
-    assert "已交由其他单位代修" in assign_repair(pages, 3, 100, 409)
+    assert assign_repair(pages, 3, 100, 409).refusal == "mending_ordered"
     works.pass_days(1)
     assert "/warranty/mend" in pages.opens("officer", "/warranty").html
     page = assign_repair(pages, 3, 100)
@@ -203,7 +203,7 @@ def test_mistake_reversal_cannot_take_retention_reserved_for_repair(
     """¥90 were kept from the second payment and ¥210 from the third; ¥100 are for the mending."""
     start_third_party_repair(pages)
     fields = {"cause": "mistake", "reason": "付重了"}
-    assert "预留给代修单位" in pages.press("finance", "/payments/3/reverse", 409, **fields)
+    assert pages.press("finance", "/payments/3/reverse", 409, **fields).refusal == "retention_promised"
     pages.press("finance", "/payments/2/reverse", **fields)
     pages.press("officer", "/payments/2/reverse/confirm")
     assert funds_queries.balance(works.project.id, "retention") == Money.yuan(210)
