@@ -9,12 +9,10 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import revocation
-from micro_projects.community.people.appointments.queries import load_unproven
-from micro_projects.community.people.appointments.rules import CONFIRMERS, holds_office_near
+from micro_projects.community.people.appointments.rules import holds_office_near
 from micro_projects.community.people.deaths import queries, rules
 from micro_projects.community.people.deaths.models import DeathReport, EndedTerm
 from micro_projects.community.people.deaths.queries import NamedReport
-from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.community.people.models import Account, PersonKey, RollEntry
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.resident_rules import REASONS
@@ -27,6 +25,7 @@ from micro_projects.disclosure.log.writer import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.onboarding.deaths.conditions import may_confirm, may_decline
 from micro_projects.web import slips
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE
@@ -36,24 +35,6 @@ _CONFIRMED = N_("%(place)s任职人员%(name)s去世，已经两位任职人员�
 _REVERSED = N_("%(place)s任职人员%(name)s的去世登记有误，经两位任职人员核实，现予撤销。")
 _DECLINED = N_("关于%(name)s的去世登记或撤销申请已被退回。")
 _SEAT_GONE = N_("%(name)s的原席位已有人接任或已撤销，不予恢复。")
-
-
-def may_confirm(by: Actor, report: NamedReport, now: datetime) -> bool:
-    """Return whether an office holder counts as a report's second person."""
-    staff = leave_queries.load_staff(people_queries.list_ancestor_paths(report.place.path), now)
-    return by.id in rules.find_confirmers(
-        [by, *(staff.actors[key] for key in staff.available - {by.id})],
-        report.place.path,
-        person_id=report.row.person_id,
-        reporter_id=report.row.reported_by,
-        unproven=load_unproven([by.id, report.row.reported_by], now),
-    )
-
-
-def may_decline(by: Actor, report: NamedReport) -> bool:
-    """Return whether somebody can send a report back. Its subject cannot: a stranger may have their password."""
-    is_concerned = by.id == report.row.reported_by or by.holds(CONFIRMERS, report.place.path)
-    return is_concerned and by.id != report.row.person_id
 
 
 def confirm_report(by: Actor, place: Place, report_id: int, now: datetime) -> None:

@@ -20,7 +20,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
 from micro_projects.onboarding.blueprint import bp
-from micro_projects.onboarding.deaths import actions
+from micro_projects.onboarding.deaths import actions, conditions
 from micro_projects.onboarding.deaths.forms import DeathForm
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
@@ -109,7 +109,7 @@ def _render_page(place: Place, refused: Refused | None, form: DeathForm | None =
         place=place,
         form=form or _fill_choices(DeathForm(None), place),
         undecided=[
-            (report, actions.may_confirm(by, report, now()), actions.may_decline(by, report))
+            (report, conditions.may_confirm(by, report, now()), conditions.may_decline(by, report))
             for report in undecided
         ],
         deaths=[report for report in reports if report.row.confirmed and report.row.id not in disputed],
