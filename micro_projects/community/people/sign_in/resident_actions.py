@@ -60,6 +60,7 @@ def set_first_password(by: Actor, epoch: int, login: str, password_hash: str, no
     account = _load_own_account(by, epoch)
     require(account.password_hash == resident_rules.NO_PASSWORD, resident_rules.HAS_PASSWORD)
     chosen_login = require_login(login)
+    require(not resident_rules.looks_like_name(chosen_login), resident_rules.BARE_NAME)
     require(chosen_login == account.login or not queries.login_taken(chosen_login), rules.LOGIN_TAKEN)
     account.login = chosen_login
     audit_trail.write_audit_entry(by, "people.set_password", None, now)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from micro_projects.kernel.refusal import N_, Refusal
 
 NO_PASSWORD = "!"
@@ -13,4 +15,16 @@ HOLDS_ROLE = Refusal(
     N_("请用密码登录；如没有密码，请向管理员领取激活单。"),
     403,
 )
+BARE_NAME = Refusal("login_is_name", N_("账号不能只有姓名。"), N_("请在姓名后加上房号，或改用手机号。"), 422)
 HAS_PASSWORD = Refusal("has_password", N_("您已设置密码。"), N_("如需更改，请前往“我的账号”。"))
+
+
+def suggest_login(name: str, flat: str) -> str:
+    """Return a login that its owner can remember, such as 刘芳302."""
+    door = re.findall("[0-9]+", flat)[-1:]
+    return "".join(filter(str.isalnum, name)).lower() + "".join(door)
+
+
+def looks_like_name(login: str) -> bool:
+    """Return whether staff could type this login as somebody's name, and so appoint the wrong person."""
+    return not re.search("[0-9a-z]", login)

@@ -86,9 +86,7 @@ def set_password() -> ResponseReturnValue:
     leaving = bool(request.args.get("leaving"))
     if request.method != "POST" and not lacks_password():
         return redirect(next_page or url_for("people.account"), 303)
-    # Most such residents have no phone number on record, and nobody remembers a random number.
-    name = rules.typed_login("".join((queries.secret(account.person_id, "name") or "").split()))
-    form = FirstPassword(login=name if name.isalnum() and not queries.login_taken(name) else account.login)
+    form = FirstPassword(login=_suggest_login(account))
 
     def render_page(refused: Refused | None) -> str:
         """Render the form with its error, if any."""
@@ -117,6 +115,14 @@ def set_password() -> ResponseReturnValue:
         ahead=lambda: actions.hash_if_strong(form.password.data),
         within=begin_write,
     )
+
+
+def _suggest_login(account: Account) -> str:
+    """Return the user's name and door number if that can be a login: nobody remembers a random number."""
+    entry = queries.entry_of(account.person_id)
+    name = queries.secret(account.person_id, "name") or ""
+    login = resident_rules.suggest_login(name, entry.household if entry else "")
+    return account.login if resident_rules.looks_like_name(login) or queries.login_taken(login) else login
 
 
 @bp.post("/account/sign-ins/end")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from urllib.parse import urlsplit
 
@@ -157,15 +158,16 @@ def test_password_is_asked_for_before_it_is_needed(inside, resident_id):
     assert not is_signed_in(phone)
 
 
-def test_resident_signs_in_again_with_their_name_and_first_password(inside, resident_id):
+def test_resident_signs_in_again_with_their_name_door_and_first_password(inside, resident_id):
     phone = admit(inside, resident_id)
     name = queries.secret(resident_id, "name")
     page = phone.post("/sign-out").location
-    assert f'value="{name}"' in phone.get(page).text
-    assert phone.post(page, data={"login": "resident02", "password": NEW_PASSWORD}).status_code == 422
-    phone.post(page, data={"login": name, "password": NEW_PASSWORD})
+    login = re.search(f'value="({name}[0-9]+)"', phone.get(page).text)[1]
+    assert phone.post(page, data={"login": name, "password": NEW_PASSWORD}).refusal == "login_is_name"
+    assert phone.post(page, data={"login": "resident02", "password": NEW_PASSWORD}).refusal == "login_taken"
+    phone.post(page, data={"login": login, "password": NEW_PASSWORD})
     assert not is_signed_in(phone)
-    sign_in(phone, name, NEW_PASSWORD)
+    sign_in(phone, login, NEW_PASSWORD)
     assert is_signed_in(phone)
 
 
