@@ -13,6 +13,7 @@ from wtforms import (
     DateField,
     DecimalField,
     IntegerField,
+    RadioField,
     SelectField,
     SelectMultipleField,
     StringField,
@@ -31,6 +32,7 @@ from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.cycles.ruleset.validation import Fault
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.forms import Form, MoneyField, reject_personal_numbers
 
 _REQUIRED = InputRequired(_l("请填写此项。"))
@@ -117,6 +119,12 @@ class Input(NamedTuple):
 
 
 _PREFIX = {"caps": "cap_", "notice_days": "days_"}
+DECIDERS = {"residents": N_("居民投票决定"), "council": N_("议事会表决决定")}
+QUESTIONS = {
+    "simplified_resolve_by": N_("小额项目（简易程序）由谁决定？"),
+    "resolve_by": N_("一般项目由谁决定？"),
+}
+"""The rules that the plan asks outright, instead of folding them away."""
 
 
 def inputs(entry: RuleSpec) -> list[Input]:
@@ -131,6 +139,9 @@ def inputs(entry: RuleSpec) -> list[Input]:
 def _build_rule_field(rule_input: Input) -> Any:
     """Build the WTForms field that suits a cycle rule's type: checkbox, text, choice, money, percentage or integer."""
     entry = rule_input.entry
+    if entry.name in QUESTIONS:
+        deciders = [SelectChoice(code, _l(decider)) for code, decider in DECIDERS.items()]
+        return RadioField(_l(QUESTIONS[entry.name]), choices=deciders)
     label = _l(entry.label)
     if rule_input.part:
         label = _l("%(rule)s：%(part)s", rule=label, part=_l(entry.parts[rule_input.part]))

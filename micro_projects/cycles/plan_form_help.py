@@ -9,7 +9,7 @@ from typing import Any
 from flask import get_template_attribute
 from flask_babel import gettext as _
 
-from micro_projects.cycles.forms import Input, PlanCycle, inputs, ruleset_to_form_data
+from micro_projects.cycles.forms import QUESTIONS, Input, PlanCycle, inputs, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -55,7 +55,9 @@ class FieldGroup:
 
 
 def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup]:
-    """Return the form's rule fields by group, except the budget. Groups with errors start expanded."""
+    """Return the form's rule fields by group, except the budget and who decides. Groups with errors start
+    expanded.
+    """
     previous = before.pack if before else None
     groups = []
     for group in GROUPS:
@@ -63,7 +65,7 @@ def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup
             _build_field_help(form, rule_input, previous)
             for entry in group.entries
             for rule_input in inputs(entry)
-            if entry.name != "pool"
+            if entry.name != "pool" and entry.name not in QUESTIONS
         ]
         has_errors = any(form[line.name].errors for line in lines)
         groups.append(FieldGroup(_(group.title), _(group.says), lines, has_errors))

@@ -220,7 +220,11 @@ def test_a_plan_asks_for_budget_and_dates_and_limits_follow_each_change(inside, 
     visits = Visits(inside, clock)
     page = visits.opens("moderator", NEW)
     asked = "//main//input[@type!='hidden'][not(ancestor::details[not(@open)])]/@name"
-    assert set(html.fromstring(page.html).xpath(asked)) == set(list(TYPED)[:7])
+    assert set(html.fromstring(page.html).xpath(asked)) == {
+        *list(TYPED)[:7],
+        "resolve_by",
+        "simplified_resolve_by",
+    }
     for typed in (
         {"pool": "10000", "preview": "1"},
         {"back": "1"},
