@@ -14,7 +14,7 @@ from micro_projects.community.messaging.rules import ANNOUNCED, BEGAN, PAPER
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.queries import an_address, open_channels
 from micro_projects.community.people.activation.rules import ADDRESSES
-from micro_projects.community.people.models import Account, PersonSecret, RollEntry
+from micro_projects.community.people.models import PersonSecret, RollEntry
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
@@ -37,14 +37,12 @@ class SlipRecipient(NamedTuple):
 
 def _build_needs_slip_conditions(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     """Return the SQL conditions for a roll entry that needs an announcement on paper: its message failed, or it has
-    neither an account nor an address on `channels`; and no slip was printed yet.
+    no address on `channels`; and no slip was printed yet. An account does not count, as nobody visits its inbox
+    unprompted.
 
     Having voted is deliberately not checked, as whoever hands out slips would learn it. For a reminder, which skips
     voters, failure of the subject's first message is therefore used instead.
     """
-    account = select(Account.person_id).where(
-        Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
-    )
     kinds = [ADDRESSES[channel] for channel in channels]
     address = select(PersonSecret.id).where(PersonSecret.person_id == RollEntry.person_id, an_address(kinds))
     if "wechat" in channels:  # announcements go there only on request
@@ -63,7 +61,7 @@ def _build_needs_slip_conditions(channels: Sequence[str]) -> list[ColumnElement[
         RollEntry.place_id == Announcement.place_id,
         RollEntry.removed_at.is_(None),
         RollEntry.added_at <= Announcement.at,
-        or_(~account.exists() & ~address.exists(), failed.exists()),
+        or_(~address.exists(), failed.exists()),
         ~printed.exists(),
     ]
 
