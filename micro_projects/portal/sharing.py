@@ -1,19 +1,28 @@
-"""Sharing a proposal, notice or voting round as text, an image with a QR code, or a poster."""
+"""Sharing a public record or a community's news as text, an image with a QR code, or a poster."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from datetime import datetime
+from datetime import datetime, time
 from functools import lru_cache
 from typing import NamedTuple
 
 from flask import current_app, url_for
 from flask_babel import gettext as _
+from sqlalchemy import select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import WIDTHS
+from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.council.sessions import queries as session_queries
+from micro_projects.deliberation.council.sessions.models import AgendaItem
+from micro_projects.deliberation.council.sessions.outcomes import Outcome
+from micro_projects.deliberation.council.sessions.rules import SESSION_STATES
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.notices import current_text, headings
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
@@ -23,16 +32,28 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.tuples import unpacks_until
+from micro_projects.portal import group_news
+from micro_projects.portal import queries as portal_queries
+from micro_projects.portal.progress import progress
 from micro_projects.proposals.proposal import display as proposal_display
 from micro_projects.proposals.proposal import journey
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as round_queries
-from micro_projects.web.formatting import format_yuan, get_place_name, last_minute, shorten_amounts
+from micro_projects.web.formatting import (
+    ZONE,
+    format_yuan,
+    get_place_name,
+    last_minute,
+    moment,
+    short_day,
+    shorten_amounts,
+)
 from micro_projects.web.pdf.render import draw_qr_code, embed_photo, picture, typeset
 
 NO_SUCH_KIND = Refusal(
@@ -77,7 +98,8 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     if delivery and (ending := delivery.ending):
         summary = _("这件事办成了，感谢每一位出力的邻居！") if ending.is_success else ending.sentence
         content = _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
-        return content._replace(projects=ending.figures, photo=ending.photo)
+        invitation = _("正在征求居民评价，欢迎您来打分。") if delivery.takes_ratings else ""
+        return content._replace(projects=ending.figures, photo=ending.photo, deadline=invitation)
     hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)
     if page.version:
@@ -161,6 +183,104 @@ def _summarize_round(code: str, now: datetime) -> ShareContent:
     )._replace(projects=_format_projects(projects))
 
 
+def _load_cycle(code: str) -> tuple[Cycle, Place]:
+    """Return the opened cycle with this code, and its community. Raises `Refused` (404) if there is none."""
+    query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
+    query = query.where(SubjectRow.kind == Cycle.KIND, SubjectRow.code == code, Cycle.pack_hash.is_not(None))
+    cycle = require_found(db.session.scalar(query), NO_SUCH_KIND)
+    return cycle, db.session.get_one(Place, cycle.place_id)
+
+
+def _summarize_call(code: str, now: datetime) -> ShareContent:
+    """Build the call for a cycle's proposals. Outside that period, it says where the cycle stands."""
+    cycle, place = _load_cycle(code)
+    phases = cycle_queries.phases(cycle.id)
+    year = portal_queries.Year(
+        cycle, {name: (phase.starts_at, phase.ends_at) for name, phase in phases.items()}
+    )
+    _sessions, rounds = portal_queries.meetings(place.path, now, [cycle.id])
+    current = progress(
+        place, year, portal_queries.notices([cycle.id], place.path, now), rounds, now, dated=False
+    )
+    is_running = current.standing.why == "proposing"
+    content = _build_share_content(
+        _("%(cycle)s征集提案", cycle=cycle.label),
+        place,
+        _("身边有什么想办的小事？欢迎您来提。") if is_running else current.words,
+        url_for("proposals.new" if is_running else "front.cycle", **cycle.url_args),
+        cycle.state_since,
+    )
+    starts_at, ends_at = year.phases["proposing"]
+    period = _("征集时间：%(start)s至%(end)s", start=short_day(starts_at), end=last_minute(ends_at))
+    return content._replace(projects=((_("全年资金"), format_yuan(Money(cycle.pack.pool))),), deadline=period)
+
+
+def _summarize_joining(code: str, now: datetime) -> ShareContent:
+    """Build the reminder to join before a vote's roll is frozen. Raises `Refused` (404) if no vote is in sight."""
+    cycle, place = _load_cycle(code)
+    until = require_found(group_news.find_join_deadline(cycle), NO_SUCH_KIND)
+    content = _build_share_content(
+        _("投票前请先加入"),
+        place,
+        _("本批项目将由居民投票决定。投票名册确定后才登记的居民，不能参加本轮投票。"),
+        url_for("people.join", place=place.code),
+        cycle.state_since,
+    )
+    if now >= until:
+        return content._replace(deadline=_("投票名册即将确定，请尽快加入。"))
+    return content._replace(deadline=_("请于%(end)s前加入，并请工作人员确认。", end=last_minute(until)))
+
+
+def _summarize_meeting(code: str, now: datetime) -> ShareContent:
+    """Build the shareable notice of a council session, with its agenda."""
+    session, place = session_queries.session_and_place(code)
+    query = select(AgendaItem).where(AgendaItem.session_id == session.id).order_by(AgendaItem.number)
+    items = db.session.scalars(query).all()
+    titles = proposal_queries.titles([item.subject_code for item in items if item.subject_kind == "proposal"])
+    agenda = [(titles.get(item.subject_code) or Outcome(item, None).title, None) for item in items]
+    summary = _(SESSION_STATES[session.state])
+    if session.state == "convened":
+        summary = _("议事会将在%(venue)s开会，居民可以旁听。", venue=session.venue)
+    address = url_for("council.session", code=code)
+    return _build_share_content(_("议事会会议"), place, summary, address, session.state_since)._replace(
+        projects=_format_projects(agenda), deadline=_("开会时间：%(at)s", at=moment(session.starts_at))
+    )
+
+
+def _summarize_week(code: str, now: datetime) -> ShareContent:
+    """Build the summary of a community's last seven days: what concerns residents now, and the new proposals."""
+    place = place_queries.community(code)
+    query = (
+        select(Proposal.title)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SubjectRow.place_id == place.id, Proposal.version > 0)
+        .where(Proposal.submitted_at > now - group_news.WEEK)
+        .order_by(Proposal.submitted_at.desc())
+    )
+    new_titles = db.session.scalars(query).all()
+    lines = [news.heading for news in group_news.list_news([place.path], now) if news.kind != "week"]
+    lines += [_("新提案：%(title)s", title=title) for title in new_titles]
+    running = [
+        shown.notice.ends_at
+        for shown in portal_queries.notices([], place.path, now)
+        if shown.notice.ends_at and now < shown.notice.ends_at
+    ]
+    summary = _(
+        "%(start)s至%(end)s，收到新提案%(count)d件。",
+        start=short_day(now - group_news.WEEK),
+        end=short_day(now),
+        count=len(new_titles),
+    )
+    today = datetime.combine(now.astimezone(ZONE).date(), time(), ZONE)
+    address = url_for("front.community", place=place.code)
+    return _build_share_content(_("一周动态"), place, summary, address, today)._replace(
+        projects=_format_projects([(line, None) for line in lines]),
+        deadline=_("有公示正在接受异议，最早于%(end)s截止。", end=last_minute(min(running)))
+        if running
+        else "",
+    )
+
+
 def _build_share_content(title: str, place: Place, summary: str, path: str, since: datetime) -> ShareContent:
     """Build a `ShareContent` with the area's display name and the absolute URL for `path`."""
     return ShareContent(
@@ -172,11 +292,15 @@ KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
     "proposal": _summarize_proposal,
     "notice": _summarize_notice,
     "round": _summarize_round,
+    "call": _summarize_call,
+    "join": _summarize_joining,
+    "meeting": _summarize_meeting,
+    "week": _summarize_week,
 }
 
 
 def load_share_content(kind: str, code: str, now: datetime) -> ShareContent:
-    """Return the shareable summary of a proposal, notice or round.
+    """Return the shareable summary of one of the `KINDS`.
 
     Raises `Refused` (404) if the kind or code is unknown.
     """

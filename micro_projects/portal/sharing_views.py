@@ -16,7 +16,7 @@ from micro_projects.web.pdf.documents import pdf
 @bp.get("/pass-on/<kind>/<code>")
 @allow("front.read")
 def pass_on(kind: str, code: str) -> str:
-    """Show the share page for a proposal, notice or round."""
+    """Show the share page for one of `sharing.KINDS`."""
     content = sharing.load_share_content(kind, code, now())
     return render_template(
         "portal/share.html", content=content, words=sharing.format_share_text(content), kind=kind, code=code

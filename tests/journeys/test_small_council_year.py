@@ -55,11 +55,11 @@ IDEAS = (
 
 
 class Year:
-    def __init__(self, app, clock):
+    def __init__(self, app, clock, **setup):
         self.app = app
         self.clock = clock
         names = list(dict.fromkeys(HOLDERS.values()))
-        browsers = {names[0]: run_wizard(app, members="\n".join(names), budget="8万")}
+        browsers = {names[0]: run_wizard(app, members="\n".join(names), budget="8万", **setup)}
         browsers |= {name: activate(app, name) for name in names[1:]}
         self.staff = {role: browsers[name] for role, name in HOLDERS.items()}
         codes = issue_codes(self.staff["worker"], 6)
@@ -145,8 +145,7 @@ class Year:
             cut_off = db.session.scalars(select(Phase.ends_at).filter_by(name="proposing")).one()
         self.wait_until(cut_off + timedelta(hours=9))
 
-    def decide(self):
-        self.stage = "batch to approval"
+    def screen(self):
         fields = {
             "risk-none_else": "y",
             f"{TEA}-hazard": "none",
@@ -166,7 +165,11 @@ class Year:
             f"{kind}-{name}": value for kind in ("consent", "maintainer") for name, value in signature.items()
         }
         documents = make_uploads("consent-document", "maintainer-document")
-        self.submit("officer", f"/bulk/{BATCH}/screening", "/screening", documents, **fields)
+        return self.submit("officer", f"/bulk/{BATCH}/screening", "/screening", documents, **fields)
+
+    def decide(self):
+        self.stage = "batch to approval"
+        self.screen()
         self.wait_until(self.post(f"{BATCH}-D1"))
         self.submit("moderator", f"/c/{PLACE}/2026/summary", "/summary")
         self.meet(self.post(f"{BATCH}-D2"), rejected=4)

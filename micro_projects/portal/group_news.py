@@ -1,0 +1,191 @@
+"""The steps that concern residents now, so that staff can pass them on to the residents' chat group.
+
+They are read from the records' states, because the scheduler takes some of these steps and people take others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import Any, NamedTuple
+
+from flask_babel import gettext as _
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    Select,
+    SQLColumnExpression,
+    case,
+    func,
+    literal,
+    null,
+    select,
+    union_all,
+)
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.project.card_queries import FINISHED
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.rules import ANNOUNCED
+
+WEEK = timedelta(days=7)
+_OCCASIONS = {
+    "call": ("call", N_("征集提案")),
+    "join": ("join", N_("投票前请先加入")),
+    "meeting": ("meeting", N_("议事会会议")),
+    "vote": ("round", N_("居民投票")),
+    "result": ("round", N_("表决结果")),
+    "finished": ("proposal", N_("已办成：%(title)s")),
+    "rating": ("proposal", N_("请评价：%(title)s")),
+    "week": ("week", N_("一周动态")),
+}
+"""The share page's kind and the heading, by occasion."""
+_BEFORE_BALLOT = ("screened_in", "deliberating", "advanced")
+
+
+class News(NamedTuple):
+    """A step that concerns residents; `code` is its record's."""
+
+    occasion: str
+    code: str
+    since: datetime
+    title: str
+
+    @property
+    def kind(self) -> str:
+        """The kind of its share page."""
+        return _OCCASIONS[self.occasion][0]
+
+    @property
+    def heading(self) -> str:
+        """What it is about, in a few words."""
+        return str(_(_OCCASIONS[self.occasion][1], title=self.title))
+
+
+def list_news(paths: Sequence[str], now: datetime) -> list[News]:
+    """Return what concerns residents in or below these areas, newest first and once for each share page."""
+    newest: dict[tuple[str, str], News] = {}
+    for occasion, code, since, title, subject_id in db.session.execute(*_select_news(paths, now, now - WEEK)):
+        news = News(occasion, code, since or now - WEEK, title)
+        if news.occasion != "join" or find_join_deadline(cycle_queries.by_id(subject_id)):
+            newest.setdefault((news.kind, news.code), news)
+    return list(newest.values())
+
+
+@built_once
+def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Executable:
+    """Select the fields of `News` and the record's id."""
+
+    def select_occasion(
+        occasion: str,
+        since: SQLColumnExpression[datetime | None] | SQLColumnExpression[datetime],
+        *conditions: ColumnElement[bool],
+        title: SQLColumnExpression[str] | None = None,
+    ) -> Select[*tuple[Any, ...]]:
+        """Select the records that meet `conditions`, which must tie them to `SubjectRow`."""
+        columns = (SubjectRow.code, since.label("since"), literal("") if title is None else title)
+        query = select(literal(occasion), *columns, SubjectRow.id)
+        return query.where(in_or_below(SubjectRow.path, below), *conditions)
+
+    is_open_cycle = (Cycle.id == SubjectRow.id) & (Cycle.state == "open")
+    rules_notice_end = select(func.max(Notice.gate_confirmed_at)).where(
+        Notice.cycle_id == Cycle.id,
+        Notice.kind == "C1",
+        Notice.gate_confirmed_at.between(Phase.starts_at, now),
+    )
+    proposals_opened_at = case(
+        (Phase.starts_at.between(Cycle.state_since, now), Phase.starts_at), else_=Cycle.state_since
+    )
+    is_round = Round.id == SubjectRow.id
+    is_finished = (
+        (Project.id == SubjectRow.id)
+        & Project.state.in_(FINISHED)
+        & Project.stopped_at.is_(None)
+        & Project.proposal_id.is_not(None)
+    )
+    news = union_all(
+        select_occasion(
+            "call",
+            func.coalesce(rules_notice_end.scalar_subquery(), proposals_opened_at),
+            is_open_cycle & (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"),
+            Phase.ends_at > now,
+        ),
+        select_occasion(
+            "join",
+            Notice.posted_at,
+            is_open_cycle & (Notice.cycle_id == Cycle.id) & Notice.kind.in_(("D1", "D2")),
+            Notice.ends_at > now,
+        ),
+        select_occasion(
+            "meeting",
+            CouncilSession.convened_at,
+            (CouncilSession.id == SubjectRow.id) & (CouncilSession.state == "convened"),
+            CouncilSession.starts_at > now,
+        ),
+        select_occasion(
+            "vote",
+            Round.state_since,
+            is_round & (Round.state == "open") & (Round.resolve_by == "residents"),
+            Round.closes_at > now,
+        ),
+        select_occasion(
+            "result", Round.state_since, is_round & (Round.state == "adopted"), Round.state_since > week_ago
+        ),
+        select_occasion(
+            "finished",
+            Acceptance.confirmed_at,
+            is_finished & (Acceptance.project_id == Project.id),
+            Acceptance.confirmed_at > week_ago,
+            title=Project.title,
+        ),
+        select_occasion(
+            "rating",
+            Evaluation.opens_at,
+            is_finished & (Evaluation.project_id == Project.id) & Evaluation.closed_at.is_(None),
+            Evaluation.closes_at > now,
+            title=Project.title,
+        ),
+        select(literal("week"), Place.code, null(), literal(""), Place.id).where(
+            in_or_below(Place.path, below), Place.level == "community"
+        ),
+    )
+    return news.order_by(news.selected_columns.since.desc().nulls_last())
+
+
+def find_join_deadline(cycle: Cycle) -> datetime | None:
+    """Return the earliest time at which the roll of the cycle's next residents' vote can be frozen; None if no such
+    vote is in sight.
+    """
+    procedures = (
+        select(Proposal.simplified)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SubjectRow.cycle_id == cycle.id, Proposal.state.in_(_BEFORE_BALLOT))
+    )
+    query = (
+        select(Notice.simplified, Notice.kind, func.min(func.coalesce(Notice.ends_at, Notice.posted_at)))
+        .where(Notice.cycle_id == cycle.id, Notice.kind.in_(("D1", "D2")), Notice.simplified.in_(procedures))
+        .group_by(Notice.simplified, Notice.kind)
+        .order_by(Notice.kind)
+    )
+    # The deliberation notice (D2) comes last, and so replaces the proposals' notice.
+    ends = {
+        simplified: ends_at
+        for simplified, _kind, ends_at in db.session.execute(query)
+        if cycle.pack.for_procedure(simplified).resolve_by == "residents"
+    }
+    if False in ends:  # only the standard procedure waits for the voting phase
+        ends[False] = max(ends[False], cycle_queries.phases(cycle.id)["voting"].starts_at - ANNOUNCED)
+    return min(ends.values(), default=None)
