@@ -81,6 +81,8 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     ruleset = build_ruleset(setup.preset, setup.budget)
     if setup.has_objection_box is not None:
         ruleset = replace(ruleset, no_objection_box=not setup.has_objection_box)
+    if setup.decided_by:
+        ruleset = replace(ruleset, resolve_by=setup.decided_by, simplified_resolve_by=setup.decided_by)
     earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
     year = (today + schedule.LEAD).year
     if ruleset.procedure == "simplified":

@@ -24,6 +24,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.people.matching import bare
 from micro_projects.community.places.features import FEATURES
+from micro_projects.cycles.forms import DECIDERS
 from micro_projects.cycles.presets import PRESETS, build_ruleset
 from micro_projects.cycles.ruleset import validation
 from micro_projects.onboarding.wizard import rules
@@ -73,6 +74,12 @@ class CommunityStep(Form):
         description=_l(
             "独立使用时，由议事会自行推选审批人和复核人；如选择另外两种规则，则由街道审批、区里复核。"
         ),
+    )
+    decided_by = RadioField(
+        _l("做哪些项目，由谁决定？"),
+        [Optional()],
+        choices=[SelectChoice(code, _l(decider)) for code, decider in DECIDERS.items()],
+        description=_l("适用于所有项目；如不选择，按上述议事规则办理。制定年度计划时仍可更改。"),
     )
     features = _build_features_field()
 

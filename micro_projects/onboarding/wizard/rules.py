@@ -83,6 +83,8 @@ class Setup:
     """The first day after the present term; by default, `TERM_YEARS` from today."""
     has_objection_box: bool | None = None
     """None leaves it to the preset."""
+    decided_by: str | None = None
+    """``residents`` or ``council``, for projects of any size; None leaves it to the preset."""
 
 
 def list_separate_duties(role: str) -> list[str]:

@@ -17,6 +17,7 @@ from micro_projects.community.people.sign_in.two_step_views import complete_sign
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.features import FEATURES
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.forms import DECIDERS
 from micro_projects.cycles.presets import PRESETS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.onboarding import queries, setup_code
@@ -76,6 +77,7 @@ def submit_wizard() -> ResponseReturnValue:
         community.features.data or (),
         term_until=council.term_until.data,
         has_objection_box=council.has_objection_box.data or (False if council.box_asked.data else None),
+        decided_by=community.decided_by.data,
     )
     try:
         login = require_login(account.login.data)
@@ -108,6 +110,7 @@ def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) ->
         carried=[(name, value) for name in names for value in request.form.getlist(name)],
         usual_term_end=rules.suggest_term_end(now().astimezone(ZONE).date()),
         presets=PRESETS,
+        deciders=DECIDERS,
         rules=rules,
         extra=extra,
     )
