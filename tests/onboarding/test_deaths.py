@@ -8,10 +8,8 @@ import pytest
 from onboarding.first_vote import _make_photo_upload
 from onboarding.test_handover import OLD, PAGE, Council
 
-from builders.sole_community import HOLDERS, PASSWORD, PLACE, issue_codes, join, open_browser
+from builders.sole_community import HOLDERS, PLACE, issue_codes, join
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.models import Account
-from micro_projects.extensions import db
 from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
@@ -38,15 +36,6 @@ def give_role(council, giver, name, role):
     )
 
 
-def sign_in(council, name):
-    with council.app.app_context():
-        login = db.session.get_one(Account, council.find_person(name).id).login
-    browser = open_browser(council.app)
-    form = browser.get("/sign-in").form(names=frozenset({"password"}))
-    browser.client.post(form.action, data=form.values | {"login": login, "password": PASSWORD})
-    return browser
-
-
 def is_signed_in(browser):
     return browser.get("/account").path == "/account"
 
@@ -70,7 +59,7 @@ def test_confirmed_death_ends_everything_and_two_people_reverse_it(council, app,
     assert "核实去世登记" in worker.get("/desk").text
     worker.submit(DEATHS, "/confirm")
     assert not is_signed_in(council.people["finance"])
-    assert not is_signed_in(sign_in(council, "孙财"))
+    assert not is_signed_in(council.sign_in("孙财"))
     assert council.list_holders("finance") == []
     assert "为已故人员的职务确定接任人" in admin.get("/desk").text
 
@@ -94,7 +83,7 @@ def test_confirmed_death_ends_everything_and_two_people_reverse_it(council, app,
     admin.submit(DEATHS, "/reverse")
     assert council.post("admin", f"{DEATHS}/2/confirm").status_code == 403
     council.people["district"].submit(DEATHS, "/confirm")
-    assert is_signed_in(sign_in(council, "孙财"))
+    assert is_signed_in(council.sign_in("孙财"))
     assert not is_signed_in(council.people["finance"])
     assert council.list_holders("finance") == ["孙财"]
     assert set(council.list_holders("council_member")) == set(OLD)
@@ -127,7 +116,7 @@ def test_one_person_cannot_remove_the_auditor(council, app, clock):
     clock.forward(timedelta(days=1))
     council.people["puppet"] = join(app, issue_codes(council.people["worker"], 1)[0], "郑居民", "5栋101")
     give_role(council, "admin", "郑居民", "mediator")
-    council.people["puppet"] = sign_in(council, "郑居民")
+    council.people["puppet"] = council.sign_in("郑居民")
     auditor = council.find_person("李监")
     for number, (first, second) in enumerate([("admin", "puppet"), ("puppet", "admin")], 1):
         council.people[first].submit(DEATHS, "/deaths", person=auditor.token)

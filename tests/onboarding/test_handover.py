@@ -72,6 +72,15 @@ class Council(Town):
         browser.submit(browser.submit("/activate", code=code), password=PASSWORD)
         return browser
 
+    def sign_in(self, name):
+        """Return a new browser after signing in with the password, whether or not that worked."""
+        with self.app.app_context():
+            login = db.session.get_one(Account, self.find_person(name).id).login
+        browser = open_browser(self.app)
+        form = browser.get("/sign-in").form(names=frozenset({"password"}))
+        browser.client.post(form.action, data=form.values | {"login": login, "password": PASSWORD})
+        return browser
+
     def list_holders(self, role):
         with self.app.app_context():
             return [holder.name for holder in people_queries.holders(f"{PLACE}/", self.clock.now(), [role])]
@@ -293,7 +302,7 @@ def test_worker_sees_full_names_and_confirms_a_removal(council, app):
 
 def test_changes_one_by_one_warn_of_the_last_confirmer_and_count_a_certified_winner(council, app, clock):
     admin, worker = council.people["admin"], council.people["worker"]
-    winner = join(app, issue_codes(worker, 1)[0], "郑居民", "5栋101")
+    join(app, issue_codes(worker, 1)[0], "郑居民", "5栋101")
     council.sitting()
     council.people["officer"].submit(f"/c/{PLACE}/2026/open")
     council.people["finance"].submit(f"/c/{PLACE}/council/resign", on="2026-03-08")
@@ -315,6 +324,7 @@ def test_changes_one_by_one_warn_of_the_last_confirmer_and_count_a_certified_win
         for term in terms:
             if term.name in OLD[1:]:
                 people_actions.end_role_holding(CLOCK_ACTOR, people_queries.holding(term.id), at.date(), at)
+    winner = council.sign_in("郑居民")  # a role ends a remembered sign-in
     form = winner.get(f"/c/{PLACE}/council/resign").form("/resign")
     assert "暂时无人可确认" in winner.client.post(form.action, data=form.values | {"on": "2026-03-10"}).text
 
