@@ -10,6 +10,7 @@ from micro_projects.community.next_steps.assignment import get_place_code
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people.recovery.queries import Recovery, list_recoveries
 from micro_projects.community.people.requests import queries as request_queries
+from micro_projects.community.people.requests.join_queries import find_next_deadlines
 from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
@@ -29,6 +30,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
         return []
     recoveries = [row for row in list_recoveries(scope.now) if row.request.place_id in scope.paths]
     recovery_counts = Counter(row.request.place_id for row in recoveries)
+    deadlines = find_next_deadlines(scope.now)
     return [_build_recovery_step(scope, row) for row in recoveries] + [
         NextStep(
             "account_request.decide",
@@ -45,7 +47,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
             facts={"number": number, "place": backlog.name},
             roles=roles,
             people=scope.find_people(roles, place_ids[backlog.code]),
-            due=backlog.since + LAPSES,
+            due=min(filter(None, (backlog.since + LAPSES, deadlines.get(place_ids[backlog.code])))),
         )
         for backlog in backlogs
         if (number := backlog.number - recovery_counts[place_ids[backlog.code]])

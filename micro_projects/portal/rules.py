@@ -107,6 +107,12 @@ AT_COUNTER = Offer(
     "vote",
     N_("查看投票方式"),
 )
+_NOT_A_VOTER = Offer(
+    N_("您不在本轮投票名册中"),
+    N_("本轮名册已在投票开始前确定。如您认为有误，请到社区服务窗口核对。"),
+    "vote",
+    N_("查看本轮投票"),
+)
 BALLOT = Offer(N_("提前了解候选项目"), N_("投票时间和方式也可在该页查看。"), "vote", N_("查看选票上的项目"))
 RESOLVING = Offer(
     N_("查看提交议事会表决的项目"),
@@ -198,6 +204,8 @@ def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> lis
         return [*role_offers, SECOND]
     if stage.at == BEFORE and stage.why in _NOTICE_OVER:
         return [*role_offers, READ_RULES]
+    if stage.why == "voting" and visitor.signed_in and not visitor.on_roll:
+        return [*role_offers, _NOT_A_VOTER]
     may_vote = stage.why == "voting" and visitor.on_roll
     return [
         *role_offers,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.portal import current_community, menu, my_page, queries
@@ -34,6 +35,9 @@ def list_votes(place: str) -> str:
     at = now()
     years = {year.cycle.id: year for year in queries.cycles_of(community.id)}
     _sessions, rounds = queries.meetings(community.path, at)
+    actor = get_actor_or_none()
+    is_voting = actor is not None and any(voting_round.state == "open" for voting_round in rounds)
+    frozen_rolls = people_hookspecs.list_frozen_roll_entries.emit(actor.id) if actor and is_voting else []
     votes = [
         {
             "round": voting_round,
@@ -41,6 +45,7 @@ def list_votes(place: str) -> str:
             "title": round_pages.title_of(voting_round),
             "state": round_pages.state_of(voting_round),
             "closes": get_closing_time(voting_round, at),
+            "may_vote": actor is None or any(voting_round.code in codes for codes in frozen_rolls),
             "is_open": voting_round.state == "open"
             and voting_round.resolve_by == "residents"
             and at < voting_round.closes_at,

@@ -6,6 +6,7 @@ function take() {
   const code = decodeURIComponent(location.hash.slice(1));
   if (!field || !/^[0-9A-Za-z-]{12,30}$/.test(code)) return;
   field.value = code;
+  field.closest("details")?.setAttribute("open", "");
   history.replaceState(null, "", location.pathname);
 }
 

@@ -1,6 +1,5 @@
 """A council sets itself up in the browser and admits residents without ID numbers."""
 
-import re
 from datetime import timedelta
 
 import pytest
@@ -23,7 +22,7 @@ from micro_projects.web import sole_community
 from micro_projects.web.i18n.messages import build_message, format_message
 
 ANSWERS = COMMUNITY | PEOPLE | {"step": "3", "login": "admin", "password": PASSWORD}
-RESIDENT = {"name": "郑居民", "household": "5栋101", "adult": "y", "place": PLACE}
+RESIDENT = {"name": "郑居民", "household": "5栋101", "adult": "y"}
 
 
 def count_residents(app):
@@ -111,9 +110,8 @@ def test_an_invitation_admits_one_new_resident(app, client, clock):
     used, spare = issue_codes(admin, 2)
     resident = join(app, used.lower(), "郑居民", "5栋101")
     assert client.post("/join", data=RESIDENT | {"code": used, "name": "冯居民"}).status_code == 422
-    assert "您已登记，无需邀请码" in client.post("/join", data=RESIDENT | {"code": spare}).text
-    member = {"code": spare, "name": "陈一", "phone": "13800000002"}
-    assert "您已登记，无需邀请码" in client.post("/join", data=RESIDENT | member).text
+    member = {"code": spare, "name": "陈一", "household": "9栋9", "phone": "13800000002"}
+    assert open_browser(app).submit("/join", **member).path == "/join/status"
     assert spare in open_browser(app).submit("/activate", code=spare).text
     assert resident.client.get(f"/c/{PLACE}/invitations").status_code == 403
     with pytest.raises(AssertionError, match="422"):
@@ -126,20 +124,6 @@ def test_an_invitation_admits_one_new_resident(app, client, clock):
     clock.forward(timedelta(days=31))
     assert client.post("/join", data=RESIDENT | {"code": old, "name": "冯居民"}).status_code == 422
     assert count_residents(app) == 3
-
-
-def test_staff_approval_admits_a_resident_and_later_resets_their_password(app):
-    admin, waiting = run_wizard(app), f"/c/{PLACE}/requests"
-    for _ in range(2):
-        resident = open_browser(app)
-        code = re.search(r'big-code"[^>]*>([^<]+)<', resident.submit("/join", **RESIDENT).text)[1]
-        assert "社区正在核对" in resident.submit("/activate", code=code).text
-        admin.submit(re.search(rf"{waiting}/[\w-]+", admin.get(waiting).text)[0], "/confirm")
-        assert (
-            resident.submit(resident.submit("/activate", code=code), password=PASSWORD).path
-            == "/activate/done"
-        )
-        assert count_residents(app) == 3
 
 
 def test_people_are_added_later_without_id_numbers(app):
@@ -158,7 +142,7 @@ def test_settings_change_menus_admission_and_grids(app, client):
     admin, link = run_wizard(app), f"/c/{PLACE}/mediation"
     before = admin.get(f"/c/{PLACE}").text
     admin.submit(f"/c/{PLACE}/settings", features="mediation", needs_id_number="y", grids="第1网格\n第1网格")
-    assert client.get("/join").location == "/register"
+    assert "身份证号码" in client.get("/register").text
     with app.app_context():
         assert [grid.code for grid in place_queries.grids(place_queries.place(PLACE).id)] == [f"{PLACE}-G1"]
     assert link in admin.get(f"/c/{PLACE}").text

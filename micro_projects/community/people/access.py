@@ -24,6 +24,7 @@ ACTS = {
     "people.close_account_for": role("admin"),
     "people.forget_person": THE_CLOCK,
     "people.decide_request": role("worker", "admin"),
+    "people.read_admissions": role("auditor", "affairs"),
     "people.lapse_request": THE_CLOCK,
     "people.holders": ANYONE,
     "people.add_account": role("admin"),

@@ -3,7 +3,7 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -11,9 +11,11 @@ from sqlalchemy import Select
 
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.requests.join_models import PendingAction
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
+from micro_projects.web.forms import Form
 from micro_projects.web.i18n.messages import Sentence
 
 
@@ -22,6 +24,37 @@ class Outgoing(NamedTuple):
 
     activation: Activation
     code: str
+
+
+class Intent(NamedTuple):
+    """What a visitor came to do, offered on the joining form."""
+
+    kind: str
+    place_id: int
+    subject_id: int
+    version: int
+    heading: str
+    url: str
+    """The page to return to."""
+    due_at: datetime | None
+    """When its period ends."""
+    form: Form
+    """What the visitor must write for it."""
+
+
+@Hook
+def describe_intent(kind: str, code: str, now: datetime, /) -> Intent | None:
+    """Return what a visitor can do about the record or community with this code; None if it is not possible now."""
+
+
+@Hook
+def name_pending_action(pending: PendingAction, /) -> str:
+    """Return what waits for an application, in a few words for its applicant."""
+
+
+@Hook
+def carry_out_intent(by: Actor, pending: PendingAction, words: Mapping[str, str], now: datetime, /) -> bool:
+    """Take a confirmed applicant's pending action and return whether it worked; if not, tell them."""
 
 
 @Hook

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.activation.actions import generate_numeric_login
 from micro_projects.community.people.activation.models import Activation
@@ -13,8 +14,12 @@ from micro_projects.community.people.activation.rules import LENGTH, LIFE, requi
 from micro_projects.community.people.identity import Newcomer, person_for
 from micro_projects.community.people.invitations import queries, rules
 from micro_projects.community.people.invitations.models import ResidentInvitation
+from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import Account, Person
+from micro_projects.community.people.requests.join_queries import find_candidates
+from micro_projects.community.people.requests.join_rules import SIGNED_IN_ALREADY
 from micro_projects.community.people.roll import blind_index, households
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.people.roll.resident_actions import Details, require_on_none
 from micro_projects.community.places.models import Place
@@ -55,6 +60,20 @@ def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
     )
 
 
+def may_be_registered(by: Actor, place: Place, details: Details, now: datetime) -> bool:
+    """Return whether somebody on record, other than the actor, may be the person described. Staff must then decide."""
+    permit(by, "people.register", 0, "")
+    claim = (details.name, details.household)
+    person_ids = {
+        candidate.person_id
+        for candidate in find_candidates(place, [claim], now)[claim]
+        if bare(candidate.name) == bare(details.name)
+        and compare_flats(details.household, candidate.flat) is not FlatMatch.DIFFERENT
+    }
+    by_phone = queries.find_person(place.id, details.name, details.phone, details.household)
+    return bool({*person_ids, by_phone} - {None, by.person_id})
+
+
 def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> Activation | None:
     """Put the code's holder on the roll. For a newcomer, the code becomes the returned activation code.
 
@@ -64,8 +83,10 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
     invitation = require_found(queries.find_valid(code, now), rules.INVALID)
     place = db.session.get_one(Place, invitation.place_id)
     require(not place.needs_id_number, rules.ID_NUMBER_NEEDED)
-    existing_id = queries.find_person(place.id, details.name, details.phone, details.household)
-    require(existing_id in (None, by.person_id), rules.REGISTERED_ALREADY)
+    if by.person_id:
+        own_name = people_queries.secret(by.person_id, "name") or ""
+        require(bare(own_name) == bare(details.name), SIGNED_IN_ALREADY, name=by.name)
+    require(not may_be_registered(by, place, details, now), rules.REGISTERED_ALREADY)
     person_id = by.person_id or people_actions.add_person(by, details.name, now, phone=details.phone).id
     require_on_none(person_id, place)
     entry = people_actions.enrol(

@@ -24,15 +24,17 @@ class JoinForm(Form):
     code = StringField(
         _l("邀请码"),
         [at_most(60)],
-        description=_l("填写邀请码可立即加入。如没有邀请码或忘记密码，请留空，由工作人员确认。"),
+        description=_l("填写邀请码可立即加入。如没有，请留空。"),
         render_kw={"autocomplete": "off", "autocapitalize": "characters", "data-letter-code": ""},
     )
-    place = SelectField(_l("所在社区"), choices=[])
+    place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     name = StringField(
         _l("姓名"),
         [required(), at_most(40), CellValidator(cell_types.NAME)],
         render_kw={"autocomplete": "name"},
     )
     household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)])
-    phone = TelField(_l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)])
-    adult = BooleanField(_l("我住在本社区，且已满 18 周岁"), [required(_l("请确认符合条件后勾选此项。"))])
+    phone = TelField(
+        _l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)], description=_l("仅凭邀请码加入时保存。")
+    )
+    recovery = BooleanField(_l("我以前加入过，换了手机或忘了密码"))

@@ -7,13 +7,11 @@ from datetime import datetime
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.people.invitations.models import ResidentInvitation
-from micro_projects.community.people.matching import bare
-from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import households
+from micro_projects.community.people.roll.flat_queries import find_namesakes
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 
@@ -45,12 +43,7 @@ def find_person(place_id: int, name: str, phone: str, household: str) -> int | N
     """Return the person with this name and either this phone number or this household."""
     if person_id := match_people([Newcomer(name, phone=phone)])[0]:
         return person_id
-    query = select(RollEntry.person_id).where(
-        RollEntry.place_id == place_id,
-        RollEntry.household.in_(households.list_spellings(place_id, household)),
-        RollEntry.removed_at.is_(None),
-    )
-    names = people_queries.secrets(db.session.scalars(query).all(), "name")
+    namesakes = find_namesakes(place_id, [name])[name]
     return next(
-        (member_id for member_id, member_name in names.items() if bare(member_name) == bare(name)), None
+        (row.person_id for row in namesakes if compare_flats(household, row.flat) is FlatMatch.SAME), None
     )

@@ -1,34 +1,48 @@
-"""Staff issue invitation codes; residents join with one or ask for approval."""
+"""Staff issue invitation codes; residents join with one or apply by the same link."""
 
 from __future__ import annotations
 
+import json
+import secrets
+from collections.abc import Sequence
 from datetime import datetime
+from typing import NamedTuple
 
 from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
 from markupsafe import Markup
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.rules import GROUP, LENGTH, LIFE
-from micro_projects.community.people.activation.views import INVITATION, TICKET
+from micro_projects.community.people.activation.views import INVITATION
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.guest_limits import record_attempt
 from micro_projects.community.people.invitations import actions, queries
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
 from micro_projects.community.people.requests import actions as request_actions
+from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
+from micro_projects.community.people.requests.applicant_views import find_open_activation, start_activation
+from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.people.requests.register_views import count_attempt, store_tracking_code
+from micro_projects.community.people.requests.rules import TOO_MANY
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
 from micro_projects.kernel import base32
-from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import ask_first
 from micro_projects.web.secret_flash import clear_secret, read_secret, store_secret
+from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
 
@@ -86,50 +100,135 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
 @bp.route("/join", methods=["GET", "POST"])
 @allow("people.register")
 def join() -> ResponseReturnValue:
-    """Admit a resident who has an invitation code; without one, file a request for staff to approve."""
-    communities = [community for community in place_queries.communities() if not community.needs_id_number]
+    """The one link for joining and recovery. `do` and `about` name what the visitor came to do."""
+    intent = people_hookspecs.describe_intent(
+        request.values.get("do", ""), request.values.get("about", ""), now()
+    )
+    communities = [community for community in place_queries.communities() if joins_by_link(community)]
+    if intent is not None:
+        communities = [community for community in communities if community.id == intent.place_id]
+    next_page = same_site(request.values.get("next"), intent.url if intent else "")
     if not communities:
-        return redirect(url_for("people.register"), 303)
-    form = JoinForm(place=communities[0].code, code=read_secret(INVITATION, now()))
+        return redirect(url_for("people.register", next=next_page or None), 303)
+    actor = get_actor_or_none()
+    if actor and actor.rolls and next_page and request.method != "POST":
+        return redirect(next_page, 303)
+    held = None if actor else _find_waiting_application(communities)
+    if held and intent is None and not read_secret(INVITATION, now()) and not request.form.get("code"):
+        return redirect(url_for("people.show_application"), 303)
+    form = JoinForm(place=request.args.get("place"), code=read_secret(INVITATION, now()))
     form.place.choices = [
         SelectChoice(*choice) for choice in place_queries.choices(communities, get_place_name).items()
     ]
-
-    def limit_rate() -> None:
-        """Count the attempt unless its code is valid: a whole meeting may join from one network."""
-        if not queries.find_valid(form.code.data or "", now()):
-            count_attempt(f"{form.name.data}|{form.household.data}", request.remote_addr or "")
-
+    if len(communities) == 1:
+        form.place.data = communities[0].code
+    elif "place" not in request.args:
+        form.place.choices.insert(0, SelectChoice("", _("请选择")))
+    visit = _Visit(form, intent, next_page, held if intent else None)
+    if request.method == "POST" and not visit.validate():
+        return _render_join_page(visit, None), 422
     return handle_form(
-        form,
-        lambda at, _: _redeem_invitation(form, at) if form.code.data else _ask_for_approval(form, at),
-        lambda refused: render_template(
-            "community/people/invitations/join.html", form=form, extra=format_refusal_lines(refused)
-        ),
+        None,
+        lambda at, _counted: _redeem_invitation(visit, at) if form.code.data else _apply(visit, at),
+        lambda refused: _render_join_page(visit, refused),
         str,
-        ahead=limit_rate,
+        ahead=lambda: _limit_rate(form),
         within=begin_write,
     )
 
 
-def _redeem_invitation(form: JoinForm, at: datetime) -> str:
-    """Redeem the form's code and return the next page's URL."""
+class _Visit(NamedTuple):
+    """The joining form, with why the visitor came."""
+
+    form: JoinForm
+    intent: people_hookspecs.Intent | None
+    next_page: str
+    held: applicant_phone.HeldApplication | None
+    """The application that this phone has made already, to which the intent is added."""
+
+    def validate(self) -> bool:
+        """Validate both what the visitor wrote and, unless they have applied already, who they are."""
+        are_words_valid = self.intent is None or self.intent.form.validate()
+        return (self.held is not None or self.form.validate()) and are_words_valid
+
+
+def _find_waiting_application(communities: Sequence[Place]) -> applicant_phone.HeldApplication | None:
+    held = applicant_phone.find_held()
+    if held is None or held.application.request.decided_at is not None:
+        return None
+    return held if held.application.request.place_id in {place.id for place in communities} else None
+
+
+def _render_join_page(visit: _Visit, refused: Refused | None) -> str:
+    if visit.intent is not None:
+        record_version(visit.intent.version)
+    return render_template(
+        "community/people/invitations/join.html", **visit._asdict(), extra=format_refusal_lines(refused)
+    )
+
+
+def _limit_rate(form: JoinForm) -> None:
+    """Count the attempt. A wrong invitation counts as a guess; a whole meeting may apply from one network."""
+    address = request.remote_addr or ""
+    if not form.code.data:
+        record_attempt({f"join|{address}": join_rules.PER_ADDRESS, "join": join_rules.IN_ALL}, TOO_MANY)
+    elif not queries.find_valid(form.code.data, now()):
+        count_attempt(f"{form.name.data}|{form.household.data}", address)
+
+
+def _redeem_invitation(visit: _Visit, at: datetime) -> str:
+    """Redeem the form's code and return the next page's URL. Who may be on record already must apply instead."""
+    form = visit.form
+    by = get_actor_or_none() or request_actions.VISITOR
     details = Details(form.name.data, phone=form.phone.data or "", household=form.household.data)
-    activation = actions.redeem_invitation(
-        get_actor_or_none() or request_actions.VISITOR, form.code.data, details, at
-    )
-    if activation is None:
-        return url_for("people.roll_check")
-    session[TICKET] = [activation.id, at.isoformat()]
-    return url_for("people.choose_password")
+    invitation = queries.find_valid(form.code.data, at)
+    if by.person_id is None and invitation is None:
+        # its holder left at the password page
+        if interrupted := find_open_activation(base32.normalize_code(form.code.data)):
+            return start_activation(interrupted, visit.next_page)
+    elif by.person_id is None and invitation is not None:
+        place = db.session.get_one(Place, invitation.place_id)
+        if form.recovery.data or actions.may_be_registered(by, place, details, at):
+            form.place.data = place.code
+            clear_secret(INVITATION, at)
+            return _apply(visit, at)
+    activation = actions.redeem_invitation(by, form.code.data, details, at)
+    clear_secret(INVITATION, at)
+    return start_activation(activation, visit.next_page) if activation else url_for("people.roll_check")
 
 
-def _ask_for_approval(form: JoinForm, at: datetime) -> str:
-    """File the request and return the URL of its tracking code, which a double click does not change."""
-    details = {name: form[name].data or "" for name in ("name", "phone", "household")}
-    submission = f"{session['csrf_token']}|{request.form.get('once')}|{form.place.data}|{details}"
-    code = base32.of_secret(people_queries.vault().index("request-code", submission), LENGTH)
-    request_actions.file_request(
-        request_actions.VISITOR, place_queries.community(form.place.data), "register", details, at, code
+def _apply(visit: _Visit, at: datetime) -> str:
+    """File the application with what the visitor came to do, and return the URL of its check number."""
+    form, intent, next_page, held = visit
+    actor = get_actor_or_none()
+    require(actor is None, join_rules.SIGNED_IN_ALREADY, name=actor.name if actor else "")
+    code = held.code if held else _derive_tracking_code(form)
+    application = held.application if held else None
+    if application is None:
+        application = join_actions.apply_to_join(
+            request_actions.VISITOR,
+            place_queries.community(form.place.data),
+            Details(form.name.data, household=form.household.data),
+            code,
+            at,
+            recovery=form.recovery.data,
+        )
+    if application is None:
+        return store_tracking_code(code)
+    if intent is not None:
+        require_unchanged(intent.version)
+        words = {field.name: field.data for field in intent.form if field.name != "csrf_token"}
+        join_actions.keep_action(request_actions.VISITOR, application, intent, words, at)
+    # a proposal is written by now, so its form is no page to return to
+    return_page = intent.url if intent else next_page
+    applicant_phone.hold_application(
+        code, return_page, held.policy if held else request.form.get("policy", "")
     )
-    return store_tracking_code(code)
+    return url_for("people.show_application")
+
+
+def _derive_tracking_code(form: JoinForm) -> str:
+    """Return a code that only this session can get, and that a double click does not change."""
+    page_token = request.form.get("once") or secrets.token_hex()
+    submission = [session["csrf_token"], page_token, form.place.data, form.name.data, form.household.data]
+    return base32.of_secret(people_queries.vault().index("request-code", json.dumps(submission)), LENGTH)

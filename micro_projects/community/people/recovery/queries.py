@@ -15,6 +15,7 @@ from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import Person
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.models import PersonRequest
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 
@@ -37,9 +38,12 @@ def find_administrator(place: Place, request: PersonRequest, now: datetime) -> i
     goes_by_name = person_id is None and "national_id" not in details
     for admin in people_queries.holders(people_queries.list_ancestor_paths(place.path)[0], now, ["admin"]):
         is_named = goes_by_name and bare(admin.name) == bare(details.get("name", ""))
-        if not admin.acting and (
-            admin.person_id == person_id or (is_named and people_queries.entry_of(admin.person_id) is None)
-        ):
+        entry = people_queries.entry_of(admin.person_id) if is_named else None
+        lives_elsewhere = entry is not None and (
+            entry.place_id != place.id
+            or compare_flats(entry.household, details.get("household", "")) is FlatMatch.DIFFERENT
+        )
+        if not admin.acting and (admin.person_id == person_id or (is_named and not lives_elsewhere)):
             return admin.person_id
     return None
 

@@ -21,8 +21,10 @@ from micro_projects.community.people.recovery.queries import find_administrator
 from micro_projects.community.people.recovery.rules import NEEDS_TWO
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules as request_rules
+from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.roll import resident_actions, resident_rules
+from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -65,7 +67,11 @@ def file_request(
     permit(by, "people.ask_counter", place.id, place.path)
     if code and request_queries.by_mac(activation_queries.mac(code)):
         return code
-    require(request_queries.count(place.id) < request_rules.MOST_WAITING, request_rules.FULL)
+    require(
+        request_queries.count(place.id) < request_rules.MOST_WAITING,
+        request_rules.FULL,
+        most=request_rules.MOST_WAITING,
+    )
     code = "" if by.person_id else code or base32.generate_code(activation_rules.LENGTH)
     wrapped = queries.vault().new_key()
     request = PersonRequest(
@@ -96,6 +102,7 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
+    require(db.session.get(JoinApplication, request.id) is None, request_rules.NEEDS_NUMBER)
     details = _to_resident_details(request_queries.decrypt_form_data(request))
     person_id = request_queries.find_requester(request)
     ties = activation_queries.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
@@ -105,6 +112,8 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     if request.administrator_id:
         require(person_id and activation_queries.helped_by(by, place.path, [person_id], now), NEEDS_TWO)
     require(person_id or not match_people([details])[0], request_rules.BY_PHONE_ALONE)
+    if person_id is None and not details.national_id:
+        require(not find_namesakes(place.id, [details.name])[details.name], request_rules.HAS_NAMESAKE)
     if ties.roll != place.path:
         resident_rules.derive_age_band_and_sex(details.national_id, now.astimezone(ZONE).date())
         if person_id:

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from flask import render_template, url_for
+from flask import current_app, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.requests import actions, rules
+from micro_projects.community.people.matching import bare
+from micro_projects.community.people.requests import actions, join_actions, join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
-from micro_projects.community.people.requests.forms import RefuseRequest
+from micro_projects.community.people.requests.forms import ConfirmApplicant, PastedChat, RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.roll import households
 from micro_projects.community.places import queries as place_queries
@@ -17,6 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
@@ -25,7 +29,12 @@ from micro_projects.web.form_handling import handle_form
 @allow("people.decide_request")
 def person_requests(place: str) -> str:
     """List the residents' registration and correction requests that await a decision in a community, oldest first."""
-    community = _get_permitted_community(place)
+    return render_waiting_page(place_queries.community(place), PastedChat(), None)
+
+
+def render_waiting_page(community: Place, form: PastedChat, refused: Refused | None) -> str:
+    """Render a community's waiting requests, with the form for check numbers."""
+    _get_permitted_community(community.code)
     waiting = [
         (pending, request_queries.decrypt_form_data(pending))
         for pending in request_queries.waiting(community.id)
@@ -37,6 +46,13 @@ def person_requests(place: str) -> str:
         waiting=waiting,
         names=names,
         kinds=rules.KINDS,
+        form=form,
+        extra=format_refusal_lines(refused),
+        matches={match.application.id: match for match in join_queries.match_waiting(community, now())},
+        reasons=join_rules.SET_APART,
+        most=rules.MOST_WAITING,
+        confirmed=parse_integer(request.args.get("confirmed", "")),
+        join_url=current_app.extensions["settings"].base_url + url_for("people.join", place=community.code),
     )
 
 
@@ -52,6 +68,8 @@ def _render_request_page(
     place: Place, pending_request: PersonRequest, form: RefuseRequest, extra: list[str] | None = None
 ) -> str:
     """Render the page for deciding a request, with the error lines `extra`."""
+    if match := _find_match(place, pending_request):
+        return _render_applicant_page(place, match, _build_applicant_form(match), form, extra)
     form_data = request_queries.decrypt_form_data(pending_request)
     person_id = request_queries.find_requester(pending_request)
     entry = queries.entry_of(person_id) if person_id else None
@@ -86,6 +104,51 @@ def _render_request_page(
     )
 
 
+def _find_match(place: Place, pending_request: PersonRequest) -> join_queries.Match | None:
+    """Return the request's match if it is a waiting application from the joining link."""
+    matches = join_queries.match_waiting(place, now())
+    return next((match for match in matches if match.application.id == pending_request.id), None)
+
+
+def _build_applicant_form(match: join_queries.Match) -> ConfirmApplicant:
+    """Return the form that offers each candidate. Only an undoubted one is chosen in advance."""
+    form = ConfirmApplicant(person=None if match.set_apart else match.choice.rpartition(":")[2])
+    form.person.choices = [
+        SelectChoice(str(candidate.person_id), _describe_candidate(candidate))
+        for candidate in match.candidates
+    ]
+    if match.may_be_added:
+        form.person.choices.append(SelectChoice("0", _("名册之外的另一位居民：新列入名册")))
+    return form
+
+
+def _describe_candidate(candidate: join_queries.Candidate) -> str:
+    who = f"{candidate.name} {candidate.flat}".strip()
+    if candidate.in_office:
+        return str(_("%(who)s（任职人员）：由管理员确认，本人随后设置密码", who=who))
+    if candidate.has_account:
+        return str(_("%(who)s（已有账号）：找回账号，原有登录和密码失效", who=who))
+    return str(_("%(who)s：开通账号", who=who))
+
+
+def _render_applicant_page(
+    place: Place,
+    match: join_queries.Match,
+    form: ConfirmApplicant,
+    refusal_form: RefuseRequest,
+    extra: list[str] | None,
+) -> str:
+    return render_template(
+        "community/people/requests/applicant.html",
+        place=place,
+        match=match,
+        reasons=join_rules.SET_APART,
+        form=form,
+        refusal_form=refusal_form,
+        extra=extra,
+    )
+
+
 def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -> list[str]:
     """Return the reason why the current user cannot confirm the request, as display lines; empty if they can."""
     try:
@@ -100,6 +163,18 @@ def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -
 def confirm_request(place: str, token: str) -> ResponseReturnValue:
     """Confirm a resident's request and return to the list."""
     community = _get_permitted_community(place)
+    if match := _find_match(community, request_queries.request_(token, community.id)):
+        form = _build_applicant_form(match)
+        return handle_form(
+            form,
+            lambda at: join_actions.confirm_one(
+                get_actor(), community, token, bare(form.number.data), int(form.person.data), at
+            ),
+            lambda refused: _render_applicant_page(
+                community, match, form, RefuseRequest(None), format_refusal_lines(refused)
+            ),
+            url_for("people.person_requests", place=community.code, confirmed=1),
+        )
     return handle_form(
         None,
         lambda at: actions.confirm(get_actor(), community, request_queries.request_(token, community.id), at),

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import PasswordField, SelectField, StringField, SubmitField
+from wtforms import PasswordField, RadioField, SelectField, StringField, SubmitField
 
 from micro_projects.tables import cell_types
-from micro_projects.web.forms import Form, at_most, required, to_half_width
+from micro_projects.web.forms import Form, RowsField, at_most, required, to_half_width
 from micro_projects.web.import_feedback import CellValidator
 
 _NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
@@ -100,6 +100,30 @@ class NewHousehold(Form):
         render_kw=_NO_AUTOCOMPLETE,
     )
     submit = SubmitField(_l("提交社区核对"))
+
+
+class PastedChat(Form):
+    """Form for one check number, or a chat in which applicants posted theirs."""
+
+    lines = RowsField(
+        _l("核对号或群接龙"),
+        [required(), at_most(100_000)],
+        description=_l("输入一个核对号，或粘贴整段接龙。下一步将逐人显示核对结果。"),
+        render_kw={"rows": 4},
+    )
+
+
+class ConfirmApplicant(Form):
+    """Form for confirming one applicant as somebody on record, or as a new resident."""
+
+    person = RadioField(_l("申请人是谁"), [required(_l("请选择一项。"))], choices=[])
+    number = StringField(
+        _l("六位核对号"),
+        [required(), at_most(20)],
+        description=_l("请当面或私信向本人询问，不得使用他人转告的号码。"),
+        filters=[to_half_width],
+        render_kw={"autocomplete": "off", "inputmode": "numeric"},
+    )
 
 
 class RefuseRequest(Form):

@@ -46,7 +46,7 @@ def register() -> ResponseReturnValue:
     form = IdentityForm()
     without_id = [not community.needs_id_number for community in place_queries.communities()]
     if without_id and all(without_id) and not form.is_submitted():
-        return redirect(url_for("people.join"))
+        return redirect(url_for("people.join", next=request.args.get("next") or None))
     extra = []
     status = 422 if form.is_submitted() else 200
     if form.validate_on_submit():
@@ -69,7 +69,7 @@ def register() -> ResponseReturnValue:
         form=form,
         extra=extra,
         by_sms=by_sms,
-        may_join=any(without_id),
+        may_join=any(without_id) or not by_sms,
     )
     return page, status
 

@@ -35,7 +35,7 @@ PROOF_NEEDED = Refusal(
 )
 FULL = Refusal(
     "requests_full",
-    N_("目前待社区核对的申请较多，您的申请未能提交。"),
+    N_("待社区核对的申请已达 %(most)d 份上限，您的申请未能提交。"),
     N_("请带身份证到社区服务窗口，可当场办结。"),
     503,
 )
@@ -67,6 +67,17 @@ BY_PHONE_ALONE = Refusal(
     N_("请通知本人持证件到场，先列入名册或补录证件号码（任职人员由管理员办理），再确认申请。"),
 )
 """Neighbours know a name and phone number, and a confirmed request's code would open the account."""
+NEEDS_NUMBER = Refusal(
+    "request_needs_number",
+    N_("确认该申请须输入申请人的核对号。"),
+    N_("请向本人询问其手机上显示的核对号。"),
+    422,
+)
+HAS_NAMESAKE = Refusal(
+    "request_has_namesake",
+    N_("名册中有同名居民，确认该申请可能造成重复登记。"),
+    N_("请不予办理，并请申请人重新申请，届时可从名册中选择本人。"),
+)
 SAY_WHY = Refusal("refuse_request_why", N_("请填写不予办理的原因。"), N_("申请人可查看该原因。"), 422)
 SAME_AS_BEFORE = Refusal(
     "nothing_new", N_("所填内容与现有登记信息相同，无需更改。"), N_("请核对后重新提交。"), 422

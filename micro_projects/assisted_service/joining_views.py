@@ -1,0 +1,65 @@
+"""Lead a visitor who wants to propose to the joining form, and let a recovered resident review their account."""
+
+from __future__ import annotations
+
+from flask import redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from werkzeug.wrappers import Response
+
+from micro_projects.assisted_service import disowning
+from micro_projects.assisted_service.blueprint import bp
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people.requests.join_queries import joins_by_link
+from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.supervision.audits.action_labels.catalogue import WORDS
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.security import referring_path, same_site
+
+
+@bp.before_app_request
+def _offer_proposing_by_link() -> Response | None:
+    """Send a visitor who taps Propose to the joining form, which takes the proposal too."""
+    if request.endpoint != "proposals.new" or get_actor_or_none():
+        return None
+    community = place_queries.community((request.view_args or {})["place"])
+    # Where residents register by ID number, a saved address most likely belongs to somebody with a password.
+    if not joins_by_link(community) or (community.needs_id_number and not referring_path()):
+        return None
+    own_page = request.full_path.rstrip("?")
+    return redirect(url_for("people.join", do="propose", about=community.code, next=own_page))
+
+
+@bp.route("/account/review", methods=["GET", "POST"])
+@allow("counter.disown")
+def review_own_actions() -> ResponseReturnValue:
+    """List what was done with the user's account before they recovered it, and let them disown each."""
+    next_page = same_site(request.args.get("next"), "") or None
+    entry_id = parse_integer(request.form.get("entry", "")) or 0
+
+    def render_page(refused: Refused | None) -> str:
+        own_actions = disowning.list_own_actions(get_actor().id)
+        rolls = people_hookspecs.list_frozen_roll_entries.emit(get_actor().id)
+        return render_template(
+            "assisted_service/own_actions.html",
+            own_actions=own_actions,
+            titles=proposal_queries.titles([row.subject.code for row in own_actions]),
+            labels=WORDS,
+            voted_rounds=[code for entries in rolls for code, (*_, voted) in entries.items() if voted],
+            next_page=next_page,
+            extra=format_refusal_lines(refused),
+        )
+
+    return handle_form(
+        None,
+        lambda at: disowning.disown_action(get_actor(), entry_id, at),
+        render_page,
+        lambda is_undone: url_for(
+            "counter.review_own_actions", next=next_page, done="undone" if is_undone else "recorded"
+        ),
+    )

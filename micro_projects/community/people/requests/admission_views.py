@@ -1,0 +1,110 @@
+"""Staff confirm applicants by their check numbers; the auditor sees who decided what."""
+
+from __future__ import annotations
+
+from flask import render_template, request, url_for
+from flask.typing import ResponseReturnValue
+
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation.queries import whereabouts
+from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.requests import join_actions, join_queries, join_rules
+from micro_projects.community.people.requests import queries as request_queries
+from micro_projects.community.people.requests.counter_views import render_waiting_page
+from micro_projects.community.people.requests.forms import PastedChat
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.web import paging
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import ask_first
+from micro_projects.web.transactions import begin_write
+
+
+@bp.post("/c/<place>/requests")
+@allow("people.decide_request")
+def match_applicants(place: str) -> ResponseReturnValue:
+    """Show whom a check number or a pasted chat names, beside their entries on the roll."""
+    community = place_queries.community(place)
+    form = PastedChat()
+    return handle_form(
+        form,
+        lambda at: join_actions.enter_numbers(get_actor(), community, form.lines.data, at),
+        lambda refused: render_waiting_page(community, form, refused),
+        lambda _: (_render_matches(community, form, None), 200),
+        within=begin_write,
+    )
+
+
+@bp.post("/c/<place>/admissions/confirm")
+@allow("people.decide_request")
+def confirm_applicants(place: str) -> ResponseReturnValue:
+    """Confirm the ticked applicants."""
+    community = place_queries.community(place)
+    form = PastedChat()
+    choices = set(request.form.getlist("chosen"))
+    return handle_form(
+        form,
+        lambda at: join_actions.confirm_many(get_actor(), community, form.lines.data, choices, at),
+        lambda refused: _render_matches(community, form, refused),
+        lambda count: url_for("people.person_requests", place=place, confirmed=count),
+    )
+
+
+def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> str:
+    permit(get_actor(), "people.decide_request", place.id, place.path)
+    return render_template(
+        "community/people/requests/matches.html",
+        place=place,
+        form=form,
+        reading=join_queries.match_chat(place, form.lines.data or "", now()),
+        reasons=join_rules.SET_APART | join_rules.LINE_FAULTS,
+        extra=format_refusal_lines(refused),
+    )
+
+
+@bp.post("/c/<place>/admissions/clear")
+@allow("people.decide_request")
+@ask_first(N_("尚未收到核对号的申请将全部退回，随申请提交的内容一并删除。申请人可重新申请。"))
+def refuse_applicants(place: str) -> ResponseReturnValue:
+    """Refuse all applications whose numbers nobody has entered."""
+    community = place_queries.community(place)
+    return handle_form(
+        None,
+        lambda at: join_actions.refuse_all(get_actor(), community, at),
+        lambda refused: render_waiting_page(community, PastedChat(None), refused),
+        url_for("people.person_requests", place=place),
+    )
+
+
+@bp.get("/c/<place>/admissions")
+@allow("people.read_admissions")
+def list_admissions(place: str) -> str:
+    """List whom each colleague admitted, refused or left waiting, under masked names."""
+    community = place_queries.community(place)
+    permit(get_actor(), "people.read_admissions", community.id, community.path)
+    waiting = () if paging.after_id() else join_queries.list_waiting(community.id)
+    decided = join_queries.list_decided(community.id, paging.after_id(), paging.SIZE + 1)
+    applications = [*waiting, *decided[: paging.SIZE]]
+    colleague_ids = {row.id: row.request.decided_by or row.entered_by for row in applications}
+    names = queries.names([person_id for person_id in colleague_ids.values() if person_id])
+    homes = whereabouts([row.person_id for row in applications if row.person_id], now())
+    flats = {person_id: home.where for person_id, home in homes.items()}
+    return render_template(
+        "community/people/requests/admissions.html",
+        place=community,
+        rows=[
+            (
+                row,
+                flats.get(row.person_id or 0)
+                or request_queries.decrypt_form_data(row.request).get("household"),
+                names.get(colleague_ids[row.id] or 0),
+            )
+            for row in applications
+        ],
+        ways=join_rules.WAYS,
+        page=paging.page(decided, lambda row: row.id),
+    )

@@ -1,0 +1,205 @@
+"""Apply by the joining link, confirm applicants by their check numbers, and carry out what they came to do."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Mapping
+from datetime import datetime
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests import actions as request_actions
+from micro_projects.community.people.requests import join_queries, join_rules, rules
+from micro_projects.community.people.requests import queries as request_queries
+from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
+from micro_projects.community.people.roll.resident_actions import Details, add_resident
+from micro_projects.community.people.sign_in.resident_actions import open_without_password
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.text import public_name
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+_RECOVERED = N_(
+    "您的账号已在一部手机上找回，原有的登录和密码均已失效。请查看此前以您的名义办理的事项；如非本人申请，请立即联系社区。"
+)
+
+
+def apply_to_join(
+    by: Actor, place: Place, details: Details, code: str, now: datetime, *, recovery: bool = False
+) -> JoinApplication | None:
+    """File an application under the tracking `code`, once. Its outcome does not depend on who is on the roll.
+
+    Returns None if it asks for an administrator's account, which two colleagues must vouch for.
+    """
+    permit(by, "people.ask_counter", place.id, place.path)
+    typed = {"name": details.name, "household": details.household, "recovery": "yes" if recovery else ""}
+    request_actions.file_request(by, place, "register", typed, now, code)
+    request = require_found(request_queries.by_mac(activation_queries.mac(code)), rules.NO_REQUEST)
+    if request.administrator_id:
+        return None
+    application = db.session.get(JoinApplication, request.id)
+    if application is None:
+        application = JoinApplication(
+            request=request,
+            masked_name=public_name(details.name),
+            person_id=request_queries.find_requester(request),
+        )
+        db.session.add(application)
+        db.session.flush()
+    return application
+
+
+def keep_action(
+    by: Actor,
+    application: JoinApplication,
+    intent: people_hookspecs.Intent,
+    words: Mapping[str, str],
+    now: datetime,
+) -> None:
+    """Keep a support, comment or proposal until the application is decided. A repeated one is kept once.
+
+    It has no audit entry yet, because staff must not learn what an applicant wants.
+    """
+    permit(by, "people.ask_counter", 0, "")
+    wrapped = require_found(application.request.wrapped, rules.DECIDED)
+    kept = join_queries.list_pending_actions(application.id)
+    wanted = (intent.kind, intent.subject_id, intent.version, words)
+    if wanted in [(row.kind, row.subject_id, row.version, _read_words(wrapped, row)) for row in kept]:
+        return
+    require(len(kept) < join_rules.MOST_ACTIONS, join_rules.TOO_MANY_ACTIONS, most=join_rules.MOST_ACTIONS)
+    db.session.add(
+        PendingAction(
+            application_id=application.id,
+            kind=intent.kind,
+            subject_id=intent.subject_id,
+            version=intent.version,
+            sealed=queries.vault().seal(wrapped, "pending", json.dumps(dict(words))),
+            asked_at=now,
+            due_at=intent.due_at,
+        )
+    )
+
+
+def _read_words(wrapped: bytes, pending: PendingAction) -> dict[str, str]:
+    assert pending.sealed is not None
+    words: dict[str, str] = json.loads(queries.vault().open(wrapped, "pending", pending.sealed))
+    return words
+
+
+def withdraw_application(by: Actor, application: JoinApplication, now: datetime) -> None:
+    """End an application at its applicant's wish, with everything that waits for it."""
+    permit(by, "people.ask_counter", 0, "")
+    require(application.request.decided_at is None, rules.DECIDED)
+    request_actions.record_outcome(by, application.request, "lapsed", None, now)
+
+
+def enter_numbers(by: Actor, place: Place, pasted: str, now: datetime) -> None:
+    """Record who was given these applicants' check numbers, so that the auditor sees who left them waiting."""
+    permit(by, "people.decide_request", place.id, place.path)
+    found = join_queries.match_chat(place, pasted, now).found
+    for _line, match in found:
+        match.application.entered_by = by.id
+    request_ids = [match.application.id for _line, match in found]
+    audit_trail.write_audit_entry(by, "people.enter_numbers", None, now, place=place.id, requests=request_ids)
+
+
+def confirm_many(by: Actor, place: Place, pasted: str, choices: Collection[str], now: datetime) -> int:
+    """Confirm the chosen applicants of a pasted chat, all or none, and return how many.
+
+    `choices` are values of `Match.choice`. Raises `Refused` if one is set apart or no longer matches as shown.
+    """
+    permit(by, "people.decide_request", place.id, place.path)
+    require(choices, join_rules.NONE_CHOSEN)
+    found = join_queries.match_chat(place, pasted, now).found
+    chosen = [match for _line, match in found if match.choice in choices and not match.set_apart]
+    require(len(chosen) == len(set(choices)), join_rules.MATCH_CHANGED)
+    for match in chosen:
+        _admit(by, place, match, next(iter(match.candidates), None), now)
+    return len(chosen)
+
+
+def confirm_one(by: Actor, place: Place, token: str, number: str, person_id: int, now: datetime) -> None:
+    """Confirm that an applicant is the candidate `person_id`, or with 0 somebody new. Any account is recovered."""
+    permit(by, "people.decide_request", place.id, place.path)
+    matches = {row.application.request.token: row for row in join_queries.match_waiting(place, now)}
+    match = require_found(matches.get(token), rules.DECIDED)
+    require(number == join_queries.get_check_number(match.application), join_rules.WRONG_NUMBER)
+    candidate = next((row for row in match.candidates if row.person_id == person_id), None)
+    require(candidate or not person_id, join_rules.MATCH_CHANGED)
+    require(candidate or match.may_be_added, join_rules.NOT_ADDED)
+    _admit(by, place, match, candidate, now)
+
+
+def _admit(
+    by: Actor,
+    place: Place,
+    match: join_queries.Match,
+    candidate: join_queries.Candidate | None,
+    now: datetime,
+) -> None:
+    """Open the applicant's account for their phone, and do what they came to do."""
+    application = match.application
+    request = application.request
+    assert request.mac is not None and request.wrapped is not None
+    if candidate is None:
+        person_id = add_resident(by, place, Details(match.name, household=match.flat), now).person_id
+        application.way = "added"
+    else:
+        person_id = candidate.person_id
+        application.way = "recovered" if candidate.has_account else "listed"
+    require(activation_queries.helped_by(by, place.path, [person_id], now), rules.IN_OFFICE)
+    if candidate and candidate.in_office:  # a role needs a password, so their phone gets an activation code
+        activation_actions.store_codes(by, place.id, {person_id: request.mac}, now)
+    else:
+        application.epoch = open_without_password(person_id, now).epoch
+    if application.way == "recovered" and application.epoch is not None:
+        message = build_message(_RECOVERED, alert=True)
+        review_url = url_for("counter.review_own_actions")
+        people_hookspecs.notify_people.emit([person_id], message, review_url, now, at_once=True)
+    application.person_id = person_id
+    application.entered_by = by.id
+    wrapped = request.wrapped
+    request_actions.record_outcome(by, request, "confirmed", None, now)
+    audit_trail.write_audit_entry(
+        by, "people.admit", None, now, on_behalf_of=person_id, place=place.id, way=application.way
+    )
+    for pending in join_queries.list_pending_actions(application.id):
+        resident = require_found(queries.actor(person_id, now), rules.NO_REQUEST)
+        if people_hookspecs.carry_out_intent(resident, pending, _read_words(wrapped, pending), now):
+            pending.done_at = now
+        pending.sealed = None
+
+
+def refuse_all(by: Actor, place: Place, now: datetime) -> None:
+    """Refuse every waiting application whose number nobody has entered, to clear a flooded queue."""
+    permit(by, "people.decide_request", place.id, place.path)
+    reason = _("工作人员未收到您的核对号。请重新申请，并把核对号告知工作人员。")
+    for application in join_queries.list_waiting(place.id):
+        if application.entered_by is None:
+            request_actions.refuse(by, place, application.request, reason, now)
+
+
+def claim_account(by: Actor, application: JoinApplication, now: datetime) -> Account | None:
+    """Return the account that a confirmed application opens for its phone. It does so once, and not after the
+    account's sign-ins were ended.
+    """
+    permit(by, "people.sign_in", 0, "")
+    confirmed_at = application.request.decided_at
+    if application.epoch is None or confirmed_at is None or now > confirmed_at + join_rules.SIGN_IN_WITHIN:
+        return None
+    application.signed_in_at = application.signed_in_at or now
+    account = db.session.get_one(Account, application.person_id)
+    is_usable = account.epoch == application.epoch and account.closed_at is None
+    has_role = activation_queries.ties([account.person_id], now)[account.person_id].roles
+    is_in_time = now <= application.signed_in_at + join_rules.SIGN_IN_RETRY
+    return account if is_usable and is_in_time and not has_role else None
