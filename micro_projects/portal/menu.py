@@ -116,7 +116,7 @@ STAFF_PAGES = (
     Entry(_l("整改台账"), "reports.open_register", roles=("auditor", "district", "officer", "finance")),
     Entry(_l("核对证据包"), "evidence.check_bundle", roles=("auditor",)),
     Entry(lazy_pgettext("menu", "操作记录"), "audits.journal"),
-    Entry(_l("居民加入记录"), "people.list_admissions", feature="invitations"),
+    Entry(_l("居民加入记录"), "people.list_admissions"),
     Entry(_l("导入项目台账"), "projects.upload_ledger"),
     Entry(_l("社区设置"), "founding.edit_settings"),
     Entry(_l("发出的通知"), "delivery.log"),

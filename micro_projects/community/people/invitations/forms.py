@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import BooleanField, IntegerField, SelectField, StringField, TelField
+from wtforms import BooleanField, IntegerField, SelectField, StringField, SubmitField, TelField
 from wtforms.validators import NumberRange
 
 from micro_projects.community.people.invitations.rules import MOST_AT_ONCE
@@ -38,3 +38,5 @@ class JoinForm(Form):
         _l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)], description=_l("仅凭邀请码加入时保存。")
     )
     recovery = BooleanField(_l("我以前加入过，换了手机或忘了密码"))
+    adult = SubmitField(_l("提交"))
+    """Pressing it declares that the applicant is an adult resident."""
