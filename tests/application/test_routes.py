@@ -62,6 +62,8 @@ BY_SLIP_OR_ROLL = {
     "people.activate",
     "people.choose_password",
     "people.join",
+    "people.join_for_another",
+    "people.withdraw_application",
     "people.register",
     "people.register_address",
     "people.register_password",
