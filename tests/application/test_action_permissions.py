@@ -113,7 +113,7 @@ def test_every_externally_called_action_checks_permission() -> None:
     outside = called_from_outside() & set(known)
     assert len(outside) > 20
     silent = {name for name in outside if not _calls_permit(name, known)}
-    assert silent - set(WITHOUT) == set(), "call permit(by, …) first, or say above why not"
+    assert silent - set(WITHOUT) == set(), "Call permit(by, …) first, or give the reason in WITHOUT"
     assert set(WITHOUT) - silent == set(), "these ask now, or are not called: take their line away"
 
 
@@ -130,4 +130,4 @@ def test_every_permission_name_used_is_declared() -> None:
                 act = node.args[at] if len(node.args) > at else None
                 if isinstance(act, ast.Constant) and act.value not in table:
                     unknown.append(f"{path.relative_to(PACKAGE)}:{node.lineno} {act.value}")
-    assert not unknown
+    assert not unknown, "Add these to ACTS in the package's access.py"

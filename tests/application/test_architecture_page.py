@@ -14,7 +14,8 @@ def test_architecture_page_lists_every_package() -> None:
     shown = set(re.findall(r"\w+", tree))
     folders = {path.parent.relative_to(CODE).parts for path in CODE.glob("**/__init__.py")}
     assert len(folders) > 50
-    assert not sorted("/".join(parts) for parts in folders if len(parts) in (1, 2) and parts[-1] not in shown)
+    missing = sorted("/".join(parts) for parts in folders if len(parts) in (1, 2) and parts[-1] not in shown)
+    assert not missing, "Add these to the tree in docs/development/architecture.md"
 
 
 def test_reading_map_names_files_and_definitions_that_exist():

@@ -36,7 +36,9 @@ def schema(code: str) -> dict[str, Any]:
 
 def test_disclosure_kinds_and_schemas_match_one_to_one() -> None:
     assert len(CODES) == len(set(CODES))
-    assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}
+    assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}, (
+        "Each kind needs docs/schemas/CODE.json: copy a similar one"
+    )
 
 
 def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
@@ -78,10 +80,12 @@ def test_schema_is_valid_closed_and_bilingual(code: str) -> None:
                 for name, inner in subschema["properties"].items()
                 if name != "part" and "title" not in inner
             ]
-            assert not unnamed
+            assert not unnamed, f"Give these a title in docs/schemas/{code}.json"
         for text in (subschema.get("title"), subschema.get("description")):
             if isinstance(text, str):
-                assert re.search("[\u4e00-\u9fff].* / .*[A-Za-z]", text), text
+                assert re.search("[\u4e00-\u9fff].* / .*[A-Za-z]", text), (
+                    f"Write {text!r} as 中文 / English in docs/schemas/{code}.json"
+                )
 
 
 def test_every_schema_key_and_code_has_display_label() -> None:
@@ -104,7 +108,9 @@ def test_every_schema_key_and_code_has_display_label() -> None:
             silent = {
                 line for line in silent if "notice.C1: " not in line or "=" in line
             }  # its table has its own labels
-    assert not silent
+    assert not silent, (
+        "Label keys in disclosure/facts/labels.py, and codes in CODES of the package's disclosures.py"
+    )
 
 
 def test_generated_disclosure_docs_are_up_to_date() -> None:
@@ -135,7 +141,7 @@ def test_every_disclosure_kind_is_used_in_source() -> None:
         for c in CODES
         if c not in strings and not (c.partition(".")[0] + "." in first and c.partition(".")[2] in strings)
     ]
-    assert not silent
+    assert not silent, "Nothing discloses these kinds: pass each code to disclose_about"
 
 
 def test_every_proposal_and_project_transition_is_disclosed() -> None:

@@ -37,7 +37,7 @@ def test_documented_defaults_equal_default_ruleset(suffix):
         else:
             documented[rule] = parse_default(cell)
         assert bool(re.search("working day|工作日", cell)) == (ENTRIES[rule].unit == WORKING_DAYS), rule
-    assert documented == asdict(build_ruleset())
+    assert documented == asdict(build_ruleset()), f"Update docs/procedure/default-rules{suffix}"
 
 
 def test_every_procedure_step_is_documented_once(suffix):

@@ -165,7 +165,7 @@ def test_views_that_publish_show_preview_unless_listed() -> None:
     unshown = {
         view for view in views_within("begin_write") if view not in UNSHOWN and not view.startswith(LIVE)
     }
-    assert not unshown, "use web.preview.publish, or name it with why"
+    assert not unshown, "Pass within=publish (web/preview.py) to handle_form, or give the reason in UNSHOWN"
 
 
 def test_call_graph_finds_known_publishing_views() -> None:

@@ -104,7 +104,8 @@ def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None
         "people.sign_out",
         "voting.look_up",
     }
-    assert posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL == others | BY_WHOEVER_SEES_IT
+    rest = posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL
+    assert rest == others | BY_WHOEVER_SEES_IT, "Require sign-in for a new POST, or list it in this file"
 
 
 def test_routes_allow_only_standard_methods_and_posts_need_csrf_token(app: Flask, client: Client) -> None:

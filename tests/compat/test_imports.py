@@ -36,7 +36,6 @@ def run_python(*arguments):
 
 
 def test_every_released_module_name_member_and_parameter_still_works():
-    """If this fails, see "Rename something that was released" in docs/development/releasing.md."""
     released = defaultdict(set)
     for folder in FOLDER.glob("release_*"):
         for module, entries in read_list("api", folder.name.removeprefix("release_")).items():
@@ -49,7 +48,11 @@ def test_every_released_module_name_member_and_parameter_still_works():
         if f"{module}: {entry}" not in exceptions
     ]
     if losses:
-        pytest.fail("\n".join([f"{len(losses)} lost:", *losses]), pytrace=False)
+        advice = (
+            'See "Rename something that was released" in docs/development/releasing.md. '
+            "A named tuple that gains a field needs @unpacks_until (kernel/tuples.py)."
+        )
+        pytest.fail("\n".join([f"{len(losses)} lost:", *losses, advice]), pytrace=False)
 
 
 def test_every_release_on_the_compatibility_page_is_recorded():

@@ -36,11 +36,10 @@ def describe(*messages):
     return choose_template(lines, "", NOW, ZONE)[0], text
 
 
-@pytest.mark.integration
 def test_every_notification_has_a_short_text():
     codes_and_clauses = {CODE, PHONE_CODE, HELD, NEWER}
     missing = find_notifications().keys() - short_texts.load_catalogue().keys()
-    assert missing == codes_and_clauses, "add them to short_texts.toml"
+    assert missing == codes_and_clauses, "Add them to community/messaging/short_texts.toml"
 
 
 def test_every_kind_fits_every_channel(inside):

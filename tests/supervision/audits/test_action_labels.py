@@ -7,14 +7,11 @@ import re
 import sys
 from collections.abc import Iterator
 
-import pytest
 from flask import Flask
 
 from micro_projects.kernel.state_machine import Machine
 from micro_projects.supervision.audits.action_labels.catalogue import TOPICS, WORDS
 from support.code import ROOT, nodes
-
-pytestmark = pytest.mark.integration
 
 ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 
@@ -22,6 +19,8 @@ ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 def find_audited_actions() -> Iterator[str]:
     """The acts named where the journal is written to."""
     for path in (ROOT / "micro_projects").rglob("*.py"):
+        if "write_audit_entry" not in path.read_text(encoding="utf-8"):
+            continue
         for node in nodes(path.relative_to(ROOT)):
             if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "write_audit_entry":
                 for part in node.args:
@@ -41,12 +40,14 @@ def test_every_audited_action_has_a_label(app: Flask) -> None:
     acts = {*find_audited_actions(), *find_transition_actions()}
     assert len(acts) > 150
     assert "proposal.ratify" in acts
-    assert sorted(acts - WORDS.keys()) == []
+    assert sorted(acts - WORDS.keys()) == [], "Add these to WORDS in supervision/audits/action_labels/"
 
 
 def test_every_audited_action_belongs_to_a_topic() -> None:
     silent = ("delivery.", "letters.", "places.", "requirement.")
-    assert [a for a in WORDS if not a.startswith((*TOPICS, *silent))] == []
+    assert [a for a in WORDS if not a.startswith((*TOPICS, *silent))] == [], (
+        "Add their prefix to TOPICS in supervision/audits/action_labels/"
+    )
 
 
 def test_labels_of_actions_subdistrict_may_also_take_do_not_name_council() -> None:
