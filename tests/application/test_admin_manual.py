@@ -36,7 +36,7 @@ def test_every_command_and_option_is_documented():
 
 def test_every_setting_is_documented():
     cells = re.findall(r"^\| (`.*?) \|", (DOCS / "admin" / "settings.md").read_text(), re.M)
-    documented = set(re.findall(r"`([A-Z_]+)`", " ".join(cells)))
+    documented = set(re.findall(r"`([A-Z0-9_]+)`", " ".join(cells)))
     settings = {field.name.upper() for field in dataclasses.fields(Settings)}
     assert documented == settings, "Give each setting a row in docs/admin/settings.md"
 

@@ -22,8 +22,8 @@ EXEMPT = {
         projects.request_acceptance projects.schedule_activity proposals.new_post voting.paper_hand_in
     """,
     "It is a step taken once: the action refuses a second.": """
-        audits.look bank.review_explanations council.decide_suggestion council.give_word
-        council.rule_on_point funds.end_pledge neighbourhood.answer_question neighbourhood.sort
+        audits.look bank.review_explanations council.decide_suggestion council.end_member council.give_word
+        council.rule_on_point founding.show_deaths funds.end_pledge neighbourhood.answer_question neighbourhood.sort
         projects.cancel_activity projects.complete_invoice projects.review_import voting.paper_count
     """,
     "It answers what its page shows, and checks that with require_unchanged.": """
