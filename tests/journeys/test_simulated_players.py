@@ -13,6 +13,7 @@ from micro_projects.cli.main import cli
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.simulation import catalogue, checks, procedure_mishaps, tour
 from micro_projects.demo.simulation.answers import SENTENCE, fill_form
+from micro_projects.demo.simulation.installation import SUCCESSOR
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
 
@@ -82,3 +83,15 @@ def test_tour_rejects_options_that_do_not_go_together(options):
     result = CliRunner().invoke(cli, ["tour", *options.split()])
     assert result.exit_code == 2
     assert "--mishaps" in result.output or "--seed" in result.output
+
+
+def test_an_admitted_resident_who_takes_an_office_gets_in_with_a_slip(app, clock):
+    world = tour.create_world(app, clock, 12, print)
+    clock.forward(timedelta(days=1))
+    task = Task("", "", "", "", ready=True, optional=False, stuck=False, people=[], time=None)
+    phone = world.get_player(SUCCESSOR)
+    procedure_mishaps.resign_office(world, world.get_player("worker"), task)
+    ((_at, appoint_successor),) = world.plans
+    appoint_successor(world)
+    assert phone.open("/desk").path == "/sign-in"
+    assert world.get_player(SUCCESSOR).open("/desk").path == "/desk"

@@ -6,12 +6,11 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
-from micro_projects.demo.browsing import browser
+from micro_projects.demo.simulation.admissions import use_slips
 from micro_projects.demo.simulation.installation import NAMES, NEWCOMER, RESIDENTS
 from micro_projects.demo.simulation.pages import read_text
 from micro_projects.demo.simulation.player import Player, Task
 from micro_projects.demo.simulation.world import Mishap, World
-from micro_projects.demo.snapshot import PASSWORD
 
 _NEW_MEMBER = RESIDENTS[-3]
 """A resident who already has an account."""
@@ -38,13 +37,10 @@ def reelect_council(world: World, player: Player, task: Task) -> str | None:
 
 
 def _hand_over(members: tuple[str, ...], role: str, world: World, player: Player, task: Task) -> str:
-    """Give the newcomer their slip, which they use at once."""
+    """Hand out the slips, which are used at once."""
     slips = player.open_result(player.submit(player.open(task.url), "/slips"))
-    (code,) = map(read_text, slips.root.xpath("//main//strong[@class='code']"))
-    newcomer = Player(NEWCOMER, browser(world.app), world.clock)
-    page = newcomer.open_result(newcomer.submit(newcomer.open("/activate"), answers={"code": code}))
-    newcomer.submit(page, answers={"login": NEWCOMER, "password": PASSWORD})
-    world.players[NEWCOMER] = newcomer
+    codes = map(read_text, slips.root.xpath("//main//strong[@class='code']"))
+    world.players |= use_slips(codes, world.open_browser)
     world.installation.public_names[NEWCOMER] = NAMES[NEWCOMER]
     world.installation = replace(world.installation, members=members)
     world.resigned.add(role)

@@ -36,6 +36,7 @@ NEWCOMER = "newcomer"
 """Who has no account until a re-election gives them a duty."""
 _LOGINS = (*OFFICE_HOLDERS, "admin", "affairs", *MEMBERS, *RESIDENTS, *FIRMS, NEWCOMER)
 NAMES = dict(zip(_LOGINS, names(len(_LOGINS)), strict=True))
+HOUSEHOLDS = {login: f"1栋{number}" for number, login in enumerate(_LOGINS, 101)}
 HANDYMAN = ("何师傅", "0000-2000009")
 """The name and phone number of a contractor who has no account."""
 DISTRICT = "QH"
@@ -55,26 +56,31 @@ class Installation:
 
 
 def set_up(scenario: Scenario, password_hash: str, now: datetime) -> Installation:
-    """Create the areas, people and accounts in the caller's transaction."""
+    """Create the areas, people and accounts in the caller's transaction. A council admits its residents later."""
     place = (_create_council if scenario.standalone else _create_district)(password_hash, now)
     place.unused_features = "exchange mediation forums" + ("" if scenario.banking else " bank")
-    for login in RESIDENTS:
+    for login in () if scenario.standalone else RESIDENTS:
         _enrol(place, login, password_hash, now)
     for login in FIRMS:
         top = place if scenario.standalone else place_queries.place(DISTRICT)
         _appoint(top, login, "contractor", password_hash, now)
-    query = select(Account.login, Person.public_name).join(Person, Person.id == Account.person_id)
-    public_names = {row.login: row.public_name for row in db.session.execute(query.order_by(Person.id))}
+    public_names = load_public_names()
     if scenario.standalone:
         return Installation(place.code, "moderator", OFFICE_HOLDERS, public_names)
     return Installation(place.code, "admin", MEMBERS, public_names)
+
+
+def load_public_names() -> dict[str, str]:
+    """Return the name that pages show, by login."""
+    query = select(Account.login, Person.public_name).join(Person, Person.id == Account.person_id)
+    return {row.login: row.public_name for row in db.session.execute(query.order_by(Person.id))}
 
 
 def _create_council(password_hash: str, now: datetime) -> Place:
     """Run the set-up wizard for six members, who share the eight duties."""
     holders = {login: NAMES[login] for login in OFFICE_HOLDERS}
     holders |= {"admin": NAMES["moderator"], "affairs": NAMES["district"]}
-    members = [Member(NAMES[login], household=_get_household(login)) for login in OFFICE_HOLDERS]
+    members = [Member(NAMES[login], household=HOUSEHOLDS[login]) for login in OFFICE_HOLDERS]
     create_community(
         Setup("莲花小区", BUDGET, "standalone", members, holders), "moderator", password_hash, now
     )
@@ -130,9 +136,5 @@ def _appoint(place: Place, login: str, role: str, password_hash: str, now: datet
 
 def _enrol(place: Place, login: str, password_hash: str, now: datetime) -> int:
     person_id = _add_person(login, password_hash, now)
-    people_actions.enrol(place.id, None, person_id, _get_household(login), now)
+    people_actions.enrol(place.id, None, person_id, HOUSEHOLDS[login], now)
     return person_id
-
-
-def _get_household(login: str) -> str:
-    return f"1栋{101 + _LOGINS.index(login)}"

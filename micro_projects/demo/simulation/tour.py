@@ -13,10 +13,10 @@ from random import Random
 from flask import Flask
 
 from micro_projects.community.people.actions import hash_password
-from micro_projects.demo.simulation import checks, post_mishaps, restoring, sweep
+from micro_projects.demo.simulation import admissions, checks, post_mishaps, restoring, sweep
 from micro_projects.demo.simulation.catalogue import EVERY_YEAR, choose_mishaps, choose_occasions
 from micro_projects.demo.simulation.engine import Engine
-from micro_projects.demo.simulation.installation import set_up
+from micro_projects.demo.simulation.installation import load_public_names, set_up
 from micro_projects.demo.simulation.scenario import SPRING, choose_scenario
 from micro_projects.demo.simulation.world import World
 from micro_projects.demo.snapshot import PASSWORD
@@ -121,7 +121,13 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
     clock.move_to(scenario.start)
     with app.app_context(), begin_write() as now:
         installation = set_up(scenario, hash_password(PASSWORD), now)
-    return World(app, clock, scenario, installation, rng, say, choose_occasions(EVERY_YEAR, rng) + mishaps)
+    world = World(app, clock, scenario, installation, rng, say, choose_occasions(EVERY_YEAR, rng) + mishaps)
+    if scenario.standalone:
+        admissions.admit_residents(world.get_player("worker"), installation.place, world.open_browser)
+        world.report("worker", "admits the residents by name, flat and check number")
+        with app.app_context():
+            installation.public_names.update(load_public_names())
+    return world
 
 
 def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading | None = None) -> YearResult:

@@ -11,8 +11,15 @@ from flask import Flask
 
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.ideas import Idea
+from micro_projects.demo.simulation import admissions
 from micro_projects.demo.simulation.answers import Answers
-from micro_projects.demo.simulation.installation import DISTRICT, OFFICE_HOLDERS, SUCCESSOR, Installation
+from micro_projects.demo.simulation.installation import (
+    DISTRICT,
+    OFFICE_HOLDERS,
+    RESIDENTS,
+    SUCCESSOR,
+    Installation,
+)
 from micro_projects.demo.simulation.marks import MarkedPost
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
@@ -76,14 +83,27 @@ class World:
         """Return the date `days` days from today as a form takes it."""
         return (self.now + timedelta(days=days)).date().isoformat()
 
+    def open_browser(self, login: str) -> Player:
+        """Return a person at a browser in which nobody has signed in."""
+        return Player(login, browser(self.app), self.clock)
+
     def get_player(self, login: str) -> Player:
-        """Return a person, who signs in on their first visit."""
+        """Return a person, who signs in on their first visit, and fetches a slip if a new role calls for one."""
+        if self._is_locked_out(login):
+            codes = admissions.print_slips(self.get_player(self.installation.admin), self.installation.place)
+            self.players |= admissions.use_slips(codes, self.open_browser)
+            if self._is_locked_out(login):
+                return self.open_browser(login)
         if login not in self.players:
-            player = self.players[login] = Player(login, browser(self.app), self.clock)
+            player = self.players[login] = self.open_browser(login)
             # A remembered resident would be signed out on becoming a supervisor.
             answers: Answers = {"login": login, "password": PASSWORD, "remember": []}
             player.submit(player.open("/sign-in"), "/sign-in", answers)
         return self.players[login]
+
+    def _is_locked_out(self, login: str) -> bool:
+        with self.app.app_context():
+            return self.scenario.standalone and login in RESIDENTS and admissions.is_locked_out(login)
 
     def open_home(self, player: Player) -> Page:
         """Open the community's home page."""
