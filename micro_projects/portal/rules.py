@@ -107,7 +107,7 @@ AT_COUNTER = Offer(
     "vote",
     N_("查看投票方式"),
 )
-_NOT_A_VOTER = Offer(
+NOT_A_VOTER = Offer(
     N_("您不在本轮投票名册中"),
     N_("本轮名册已在投票开始前确定。如您认为有误，请到社区服务窗口核对。"),
     "vote",
@@ -205,7 +205,7 @@ def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> lis
     if stage.at == BEFORE and stage.why in _NOTICE_OVER:
         return [*role_offers, READ_RULES]
     if stage.why == "voting" and visitor.signed_in and not visitor.on_roll:
-        return [*role_offers, _NOT_A_VOTER]
+        return [*role_offers, NOT_A_VOTER]
     may_vote = stage.why == "voting" and visitor.on_roll
     return [
         *role_offers,
