@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.rules import titles_alike
@@ -47,7 +48,11 @@ def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
 
 
 def _are_related(part: Part, other: Part) -> bool:
-    """Return whether two proposals have the same author and location, or similar titles."""
-    return (part.author_id, part.location) == (other.author_id, other.location) or titles_alike(
-        part.title, other.title
+    """Return whether two proposals have the same author and location, or similar titles.
+
+    A hidden location counts as the same, or hiding a proposal would also remove the warning.
+    """
+    is_same_place = part.location == other.location or any(
+        map(has_placeholder, (part.location, other.location))
     )
+    return (part.author_id == other.author_id and is_same_place) or titles_alike(part.title, other.title)
