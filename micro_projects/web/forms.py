@@ -199,18 +199,24 @@ _CLEANERS = (
 class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
     """`DataRequired` that reports unparsable input and zero as such, rather than as missing."""
 
+    allows_zero = False
+
     def __call__(self, form: Any, field: Any) -> None:
         """Validate that the field is filled in, reporting unparsable input and zero as such rather than as missing."""
         if field.process_errors and any(isinstance(raw, str) and raw.strip() for raw in field.raw_data):
             raise StopValidation
         if isinstance(field.data, int | Decimal | Money) and field.data is not False and not field.data:
+            if self.allows_zero:
+                return
             raise StopValidation(_l("请填写大于零的数字。"))
         super().__call__(form, field)
 
 
-def required(message: Any = None) -> DataRequired:
-    """Return a validator that requires a non-empty, non-zero value."""
-    return _Required(message or _l("请填写此项。"))
+def required(message: Any = None, *, allow_zero: bool = False) -> DataRequired:
+    """Return a validator that requires a non-empty value, which may be zero only with `allow_zero`."""
+    validator = _Required(message or _l("请填写此项。"))
+    validator.allows_zero = allow_zero
+    return validator
 
 
 def require_choice(message: Any = None) -> InputRequired:

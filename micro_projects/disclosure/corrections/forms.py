@@ -26,7 +26,6 @@ from micro_projects.web.forms import (
     MoneyField,
     at_most,
     reject_personal_numbers,
-    require_choice,
     required,
 )
 
@@ -71,8 +70,7 @@ def _build_input(field: Field) -> Any:
         case "date":
             return DateField(label, [required()], default=field.value)
         case "money":  # an optional amount may be zero
-            check = require_choice(_("请填写此项。")) if field.optional else required()
-            return MoneyField(label, [check], default=field.value)
+            return MoneyField(label, [required(allow_zero=field.optional)], default=field.value)
     validators: list[Any] = [] if field.optional else [required()]
     validators.append(at_most(max(field.max_length, len(field.value))))
     return (TextAreaField if field.type == "text" else StringField)(label, validators, default=field.value)

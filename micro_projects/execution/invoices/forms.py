@@ -130,7 +130,7 @@ class CompleteInvoice(Form):
     """An invoice's date and tax, entered by the staff member checking it."""
 
     issued_on = DateField(_l("开票日期"), [required()])
-    tax = MoneyField(_l("税额"), [required()], description=_l("如免税，请填0。"))
+    tax = MoneyField(_l("税额"), [required(allow_zero=True)], description=_l("如免税，请填0。"))
 
 
 class CorrectInvoice(CompleteInvoice):

@@ -91,7 +91,7 @@ class Waive(Form):
 
     penalty = MoneyField(
         _l("仍需扣除的金额"),
-        [require_choice(_l("请填写此项。"))],
+        [required(allow_zero=True)],
         description=_l("须低于现有金额，全部免除请填0。如工程尚未完工，此后即使继续延误，也不再加扣违约金。"),
     )
     reason = TextAreaField(

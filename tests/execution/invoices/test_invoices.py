@@ -164,7 +164,7 @@ def test_verifier_can_enter_missing_invoice_details(works: Works, client: Client
     awarded = queries.award(works.project.id).at.astimezone(ZONE).date()
     early = worker.post(f"{payment}/invoice", 422, issued_on=str(awarded - timedelta(days=1)), tax="3")
     assert f"早于确定承接单位之日（{awarded.year}年{awarded.month}月{awarded.day}日）" in early
-    worker.post(f"{payment}/invoice", issued_on=str(today), tax="29.13")
+    worker.post(f"{payment}/invoice", issued_on=str(today), tax="0")
     assert "按发票手动填写" in worker.get(payment)
     worker.post(f"{payment}/invoice", 409, issued_on=str(today), tax="29.13")
 
