@@ -135,7 +135,10 @@ def _ask_to_cosign(project: Project, now: datetime) -> None:
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(project, "cosign", "supervisor", now, due=due)
     inbox.send_notification(
-        parties.supervisors(project), build_message(TO_COSIGN, title=project.title, at=due), url(project), now
+        parties.supervisors(project),
+        build_message(TO_COSIGN, title=project.title, at=due),
+        f"{url(project)}/acceptance/cosign",
+        now,
     )
 
 

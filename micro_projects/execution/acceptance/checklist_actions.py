@@ -163,7 +163,8 @@ def report_rectified(
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
     message = build_message(TO_REINSPECT, title=project.title, item=item.text, at=due)
-    inbox.send_notification(parties.supervisors(project), message, url(project), now)
+    link = f"{url(project)}/acceptance/items/{item.number}/again"
+    inbox.send_notification(parties.supervisors(project), message, link, now)
     return item
 
 

@@ -95,7 +95,9 @@ def deliver(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
     )
     message = build_message(DELIVERED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send_notification(parties.supervisors(project), message, url(project), now)
+    inbox.send_notification(
+        parties.supervisors(project), message, _build_step_url(project, milestone, "inspect"), now
+    )
     return evidence
 
 
@@ -132,7 +134,11 @@ def inspect(
     )
     workers = [holder.person_id for holder in people_queries.holders(project.path, now, ("worker",))]
     message = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send_notification(workers, message, url(project), now)
+    inbox.send_notification(workers, message, _build_step_url(project, milestone, "verify"), now)
+
+
+def _build_step_url(project: Project, milestone: Milestone, step: str) -> str:
+    return f"{url(project)}/milestones/{milestone.number}/{step}"
 
 
 def mark_inspected(
@@ -251,7 +257,7 @@ def _return_for_rework(
     )
     message = build_message(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
     representative_id = award_queries.get_representative_id(parties.contract_in_force(project).contractor_id)
-    inbox.send_notification([representative_id], message, url(project), now)
+    inbox.send_notification([representative_id], message, _build_step_url(project, milestone, "deliver"), now)
     message = build_message(
         NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason
     )
