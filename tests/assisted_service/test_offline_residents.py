@@ -66,7 +66,7 @@ def test_worker_is_guided_to_offline_authors_appeal(story, inside, clock, reache
         counter.override_settings(visits, sms_url="http://127.0.0.1/never-asked")
     with begin_write() as now:
         screening_actions.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
-    assert len(relay_notifications()) == (0 if reached_by else 1)
+    assert len(relay_notifications()) == (0 if reached_by == "sms" else 1)
     for notification in relay_notifications():
         assert notification.url == f"/c/FT-LH/counter/{people_queries.entry_of(proposal.author_id).code}"
         assert proposal.code in visits.sees("worker1", notification.url)
@@ -87,7 +87,9 @@ def test_workers_are_notified_of_offline_authors_appeal_hearing(story, inside, c
     with begin_write() as now:
         convening_actions.cancel(chair, session, "台风", now)
     at_counter = f"/c/FT-LH/counter/{people_queries.entry_of(proposal.author_id).code}"
-    assert [notification.url for notification in relay_notifications()] == [at_counter] * 3
+    assert [notification.url for notification in relay_notifications()] == [
+        at_counter
+    ] * 4  # with the refusal
     page = visits.sees("worker1", "/letters")
     for expected in ("在二楼会议室审议", "在一楼大厅审议", "无需到会"):
         assert expected in page

@@ -17,10 +17,12 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def without_address(person_ids: Sequence[int]) -> list[int]:
-    """Return those of the people who have neither an active account nor an address on a configured channel."""
-    passwordless_ids = activation_queries.without_password(person_ids)
-    reached = activation_queries.reached_by(passwordless_ids, ADDRESSES)
-    return [person_id for person_id in passwordless_ids if person_id not in reached]
+    """Return those of the people who have no address on a configured channel.
+
+    An account does not count, as nobody visits its inbox unprompted.
+    """
+    reached = activation_queries.reached_by(person_ids, ADDRESSES)
+    return [person_id for person_id in dict.fromkeys(person_ids) if person_id not in reached]
 
 
 def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:

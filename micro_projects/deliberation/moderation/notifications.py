@@ -7,6 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.inbox import offline_residents
+from micro_projects.community.people.activation.queries import without_password
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.moderation import hookspecs, rules
 from micro_projects.deliberation.moderation.models import ModerationReview
@@ -59,7 +60,9 @@ def to_author(review: ModerationReview, now: datetime) -> None:
     only those who may know it are asked.
     """
     notify([review.author_id], PROPOSAL_HIDDEN if review.kind == "proposal" else HIDDEN, review, now)
-    if entry := offline_residents.unreached([review.author_id], review.place_id).get(review.author_id):
+    # An account holder can read this in the inbox, so staff need not learn who wrote an unsigned post.
+    offline_ids = without_password([review.author_id])
+    if entry := offline_residents.unreached(offline_ids, review.place_id).get(review.author_id):
         counter_url = f"/c/{place_queries.by_id(review.place_id).code}/counter/{entry}"
         message = build_message(TELL_HIDDEN, until=review.due_at)
         has_confidants = hookspecs.find_confidants.is_implemented(review.kind)
