@@ -29,6 +29,7 @@ from micro_projects.kernel.tasks import MOST
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.pool.queries import _BATCH, _is_upcoming, _select_batches
 from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import is_impartial
 from micro_projects.voting.rounds.models import Round
@@ -124,6 +125,7 @@ def _select_owed_by(actor: Actor, most: int) -> Executable:
         .outerjoin(Answer, Answer.question_id == Question.id)
         .where(
             Answer.question_id.is_(None),
+            Proposal.state.not_in(ENDED_STATES),
             Question.id.not_in(moderation_queries.hidden_ids("question")),
             or_(*owes),
         )

@@ -35,6 +35,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.step_queries import (
     PendingProposal,
@@ -213,6 +214,7 @@ def _select_questions(place_ids: Sequence[int]) -> Executable:
         _select_proposals(place_ids, Question.token, Question.to_role, Question.at, Question.answer_by)
         .join(Question, Question.proposal_id == Proposal.id)
         .where(
+            Proposal.state.not_in(ENDED_STATES),
             ~exists().where(Answer.question_id == Question.id),
             Question.id.not_in(moderation_queries.hidden_ids("question")),
         )

@@ -21,6 +21,7 @@ from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
+from micro_projects.proposals.proposal.endings import ENDED_STATES, HAS_ENDED
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -55,6 +56,7 @@ def open_conversation(
     require(rules.right_seeds(seeds), rules.WRONG_SEEDS)
     require(proposal is None or proposal.place_id == place.id, rules.ELSEWHERE)
     require(proposal is None or proposal.state not in GONE, IS_GONE)
+    require(proposal is None or proposal.state not in ENDED_STATES, HAS_ENDED)
     code = queries.next_code(place.id, place.code)
     cycle = proposal.cycle_id if proposal else None
     subject = audit_trail.new_subject("conversation", code, place.id, place.path, cycle)
@@ -224,7 +226,7 @@ def _store_stances(conversation: Conversation, entry_id: int, values: Mapping[in
 def _require_open(conversation: Conversation, now: datetime) -> None:
     """Raise `Refused` unless the viewpoint survey is open for answers at `now`."""
     open_now = rules.open_now(conversation.state, conversation.opens_at, conversation.closes_at, now)
-    require(open_now, rules.NOT_OPEN)
+    require(open_now and not queries.has_proposal_ended(conversation), rules.NOT_OPEN)
 
 
 def _get_author_id(by: Actor, conversation: Conversation, entry: RollEntry | None) -> int:

@@ -97,13 +97,13 @@ def _store_result(conversation_id: int, version: int, result: Result, now: datet
 
 
 def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -> None:
-    """Close a viewpoint survey whose period is over, storing its final opinion groups `found`.
+    """Close a viewpoint survey whose period or proposal has ended, storing its final opinion groups `found`.
 
     A small survey is anonymised and published at once; for a large one the scheduler does that afterwards, in
     batches.
     """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
-    require(now >= conversation.closes_at, rules.NOT_OPEN)
+    require(now >= conversation.closes_at or queries.has_proposal_ended(conversation), rules.NOT_OPEN)
     _store_result(conversation.id, conversation.answers, found, now)
     audit_trail.apply_transition(
         conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants

@@ -51,7 +51,7 @@ def store_groups(due: Due, now: datetime, found: Found) -> None:
 
 
 def find_ended_surveys(now: datetime) -> Iterator[Due]:
-    """Yield a job for each open survey whose period has ended."""
+    """Yield a job for each open survey whose period or proposal has ended."""
     for conversation, since in queries.to_close(now):
         yield Due(str(conversation), since)
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, and_, func, literal, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, exists, func, literal, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -25,6 +25,7 @@ from micro_projects.deliberation.viewpoints.models import (
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -196,11 +197,24 @@ def list_being_anonymised() -> list[tuple[int, datetime]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
+_OF_ENDED_PROPOSAL = (
+    exists()
+    .where(Proposal.id == Conversation.proposal_id, Proposal.state.in_(ENDED_STATES))
+    .correlate(Conversation)
+)
+
+
+def has_proposal_ended(conversation: Conversation) -> bool:
+    """Return whether a survey is about a proposal that has ended."""
+    proposal = db.session.get(Proposal, conversation.proposal_id) if conversation.proposal_id else None
+    return proposal is not None and proposal.state in ENDED_STATES
+
+
 def to_close(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (id, closing time) for each open survey whose period has ended."""
+    """Return (id, closing time) for each open survey whose period or proposal has ended."""
     query = select(Conversation.id, Conversation.closes_at)
-    query = query.where(Conversation.state == "open", Conversation.closes_at <= now).order_by(Conversation.id)
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+    query = query.where(Conversation.state == "open", (Conversation.closes_at <= now) | _OF_ENDED_PROPOSAL)
+    return [(row[0], min(row[1], now)) for row in db.session.execute(query.order_by(Conversation.id))]
 
 
 def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversation, bool]]:
@@ -221,7 +235,7 @@ def _select_open_surveys(entries: Sequence[int], now: datetime) -> Executable:
             Participant,
             (Participant.conversation_id == Conversation.id) & (Participant.entry_id == RollEntry.id),
         )
-        .where(RollEntry.id.in_(entries), Conversation.state == "open")
+        .where(RollEntry.id.in_(entries), Conversation.state == "open", ~_OF_ENDED_PROPOSAL)
         .where(Conversation.opens_at <= now, Conversation.closes_at > now)
         .order_by(Conversation.closes_at, Conversation.id)
     )

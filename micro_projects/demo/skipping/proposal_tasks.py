@@ -29,6 +29,7 @@ from micro_projects.proposals import expired_drafts, notice_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.prior_review import queries as prior_review_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds.models import RollMark, Round
@@ -186,7 +187,11 @@ def plan_answers(community: Community) -> Iterator[Task]:
     for question in db.session.scalars(query):
         proposal = proposal_queries.by_id(question.proposal_id)
         is_visitors = question.to_role == "author" and proposal.author_id in community.visitor_ids
-        if not is_visitors and not question_queries.is_hidden(question.id):
+        if (
+            not is_visitors
+            and proposal.state not in ENDED_STATES
+            and not question_queries.is_hidden(question.id)
+        ):
             login = "worker1" if question.to_role in ("worker", "author") else question.to_role
             yield community.plan_form(
                 proposal.code, login, f"/questions/{question.token}/answer", text=ANSWER

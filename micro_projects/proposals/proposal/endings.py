@@ -1,4 +1,4 @@
-"""Why the site visits and forums planned for a proposal end with it."""
+"""The states that end a proposal, and with it its site visits, forums, surveys and questions."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from flask_babel import gettext as _
 
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -20,6 +20,12 @@ _REASONS = {
         ("not_seconded", "screened_out", "not_advanced", "not_funded", "refused", "refused_finally"), _REFUSED
     ),
 }
+ENDED_STATES = tuple(_REASONS)
+HAS_ENDED = Refusal(
+    "proposal_ended",
+    N_("该提案已终止，无法继续办理。"),
+    N_("终止原因见提案页；如已合并，请前往合并后的提案。"),
+)
 
 
 def find_ending_reasons(proposals: Sequence[Proposal]) -> dict[int, str]:

@@ -32,6 +32,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal import authorship, procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.endings import ENDED_STATES, HAS_ENDED
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
@@ -112,11 +113,12 @@ def ask(
 
 
 def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: datetime) -> None:
-    """Post the single public answer to a question and notify the asker. Accepted even after discussion has ended."""
+    """Post the single public answer to a question and notify the asker. Accepted until the proposal ends."""
     permit(by, "deliberation.answer", proposal.place_id, proposal.path)
     require(may_answer(by, question.to_role, proposal), question_rules.NOT_ASKED)
     require(not queries.is_answered(question.id), question_rules.ALREADY_ANSWERED)
     require(not queries.is_hidden(question.id), question_rules.QUESTION_HIDDEN)
+    require(proposal.state not in ENDED_STATES, HAS_ENDED)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
     answerer_id = (
         proposal.author_id

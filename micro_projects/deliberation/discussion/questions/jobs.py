@@ -17,6 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.overdue_queries import MissedDeadline, filter_overdue
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.queries import done_keys
 
 SOON = "deliberation.answer_soon"
@@ -67,7 +68,9 @@ def list_overdue(now: datetime) -> Iterator[Due]:
 def note_late(due: Due, now: datetime) -> None:
     """Publish that the question named by `due` is overdue, unless it has since been answered or hidden."""
     require_due(not queries.is_answered(int(due.key)) and not queries.is_hidden(int(due.key)))
-    actions.note_unanswered(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
+    question, proposal = queries.by_id(int(due.key))
+    require_due(proposal.state not in ENDED_STATES)
+    actions.note_unanswered(CLOCK_ACTOR, question, proposal, now)
 
 
 _SHOWN_AGAIN = watch_recent_transitions(ModerationReview)

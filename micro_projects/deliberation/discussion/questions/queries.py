@@ -24,6 +24,7 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.moderation.rules import ContributionText, Hidden
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
 
 MOST = 100
@@ -49,8 +50,15 @@ class DisplayedQuestion:
         """Return the number of full days since the question was asked."""
         return days_since(self.question.at, now)
 
+    @property
+    def has_lapsed(self) -> bool:
+        """Whether the proposal ended before the question was answered."""
+        return self.answer is None and self.proposal.state in ENDED_STATES
+
     def late(self, now: datetime) -> int:
         """Return how many days late the answer is or was; 0 if on time."""
+        if self.has_lapsed:
+            return 0
         return days_late(self.question.answer_by, self.answer.at if self.answer else now)
 
 
@@ -83,7 +91,9 @@ def of_cycle(
     query = query.where(Question.id > after)
     if unanswered:
         query = query.where(
-            Answer.question_id.is_(None), Question.id.not_in(moderation_queries.hidden_ids("question"))
+            Answer.question_id.is_(None),
+            Question.id.not_in(moderation_queries.hidden_ids("question")),
+            Proposal.state.not_in(ENDED_STATES),
         )
     rows = db.session.execute(query.order_by(Question.id).limit(limit))
     return _add_moderation_status([DisplayedQuestion(*row) for row in rows], viewer)
@@ -151,16 +161,18 @@ def is_hidden(question_id: int) -> bool:
 
 
 def waiting() -> list[tuple[int, datetime, datetime]]:
-    """Return (id, time asked, deadline) for every visible unanswered question, earliest deadline first."""
+    """Return (id, time asked, deadline) for every question that awaits an answer, earliest deadline first."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_unanswered())]
 
 
 @built_once
 def _select_unanswered() -> Executable:
-    """Build the query for all visible, unanswered questions, earliest deadline first."""
+    """Build the query for the visible, unanswered questions on live proposals, earliest deadline first."""
     return (
         select(Question.id, Question.at, Question.answer_by)
+        .join(Proposal, Proposal.id == Question.proposal_id)
         .outerjoin(Answer, Answer.question_id == Question.id)
+        .where(Proposal.state.not_in(ENDED_STATES))
         .where(Answer.question_id.is_(None), Question.id.not_in(moderation_queries.hidden_ids("question")))
         .order_by(Question.answer_by, Question.id)
     )

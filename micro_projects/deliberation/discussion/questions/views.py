@@ -23,6 +23,7 @@ from micro_projects.deliberation.discussion.questions import actions, queries, r
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
+from micro_projects.proposals.proposal.endings import ENDED_STATES, HAS_ENDED
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -68,6 +69,7 @@ def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     question, proposal = queries.question(token)
     require(actions.may_answer(get_actor(), question.to_role, proposal), rules.NOT_ASKED)
     require(not queries.is_hidden(question.id), rules.QUESTION_HIDDEN)
+    require(proposal.state not in ENDED_STATES, HAS_ENDED)
     at = now()
     return render_template(
         "deliberation/discussion/answer.html",
