@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
+from micro_projects.community.people.deaths.queries import list_vacated_duties
 from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.people.rules import ROLES, first_day_unheld
 from micro_projects.community.places.name_matching import LEVELS
@@ -49,7 +50,7 @@ class Gap(NamedTuple):
 
 
 def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return task items for vacant and expiring roles in the actor's areas, using one query.
+    """Return task items for vacant and expiring roles in the actor's areas.
 
     Administrators get tasks; other staff get informational items.
     """
@@ -62,13 +63,24 @@ def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
     for row in rows:
         terms[row.path, row.role, row.speaker_id].append(row)
     gaps = _find_vacancies(rows, terms, today)
+    empty = _omit_left_by_death(actor, [gap for gap in gaps if gap.day == today])
     kinds = (
         _build_admin_vacancy_tasks(actor, rows[0], terms, today),
-        (_build_vacancy_task(actor, [gap], APPOINT, AWAIT, {}) for gap in gaps if gap.day == today),
+        (_build_vacancy_task(actor, [gap], APPOINT, AWAIT, {}) for gap in empty),
         _build_expiry_tasks(actor, [gap for gap in gaps if gap.day > today]),
         _build_representative_renewal_tasks(actor, rows, terms, today),
     )
     return [item for items in kinds for item in sorted(items, key=_urgency_sort_key)[:MOST]]
+
+
+def _omit_left_by_death(actor: Actor, gaps: list[Gap]) -> list[Gap]:
+    """Omit the vacancies for which a death already asks this administrator to find a successor."""
+    vacated = list_vacated_duties() if gaps and "admin" in actor.roles else set()
+    return [
+        gap
+        for gap in gaps
+        if (gap.place.path, gap.role) not in vacated or "admin" not in actor.roles_in(gap.place.path)
+    ]
 
 
 def _urgency_sort_key(item: TaskItem) -> tuple[bool, float]:

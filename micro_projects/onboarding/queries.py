@@ -11,8 +11,9 @@ from typing import NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.people import identity
+from micro_projects.community.people import identity, staff_import
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.deaths.queries import load_deceased
 from micro_projects.community.people.matching import bare, may_be_one_name
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.office_queries import is_dismissed_founder
@@ -195,6 +196,13 @@ def drop_existing_roles(plan: Plan, today: date) -> tuple[Plan, int]:
     members = [member for member in plan.members if is_new_term(member, "council_member", member.community)]
     duplicate_count = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(notes)
     plan = replace(plan, offices=offices, members=members, left_out=[*notes, *plan.left_out])
+    deceased = load_deceased(set(person_ids.values()))
+    faults = [
+        Remark("", 0, staff_import.DECEASED, {"name": person.name})
+        for person in plan.humans()
+        if person_ids.get(person.same) in deceased
+    ]
+    plan = replace(plan, faults=[*plan.faults, *faults])
     return _check_name_mismatches(plan, person_ids), duplicate_count
 
 

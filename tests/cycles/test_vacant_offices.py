@@ -79,7 +79,7 @@ def test_vacancy_task_is_actionable_only_where_administrator_can_appoint(founded
     }
 
 
-def test_vacancies_use_one_query_and_list_subdistrict_once(founded, clock, empty):
+def test_vacancies_use_two_queries_and_list_subdistrict_once(founded, clock, empty):
     with begin_write() as now:
         actions.plan(
             founded.actor("moderator9", now),
@@ -93,7 +93,7 @@ def test_vacancies_use_one_query_and_list_subdistrict_once(founded, clock, empty
     admin = founded.actor("admin", clock.now())
     with record_statements() as asked:
         items = tasks.empty_offices(admin, clock.now())
-    assert len(asked) == 1
+    assert len(asked) == 2
     assert [item.facts["role"].msgid for item in items] == ["财务", "居务监督委员会"]
 
 

@@ -35,7 +35,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.tables.rows import Fault
+from micro_projects.tables.rows import Fault, strip_formula_prefix
 from micro_projects.web.context import now
 from micro_projects.web.import_commands import explain_refusal, report_reading, stop_at_faults
 from micro_projects.web.import_feedback import TOLD, note, read_command_choices
@@ -187,13 +187,19 @@ def _parse_staff_file(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine
         - imported_logins
     )
     lines, faults = staff_import.read(parsed.rows, place_ids, taken_logins, grids)
-    mismatched_numbers = staff_import_queries.find_mismatched_id_numbers(
-        [line for line in valid_lines if line not in existing]
-    )
+    new_lines = [line for line in valid_lines if line not in existing]
+    mismatched_numbers = staff_import_queries.find_mismatched_id_numbers(new_lines)
+    deceased = staff_import_queries.find_deceased(new_lines)
     faults += [
         Fault(row.line, staff_import.STRANGER, {})
         for row in parsed.rows
         if row.cells.get("national_id") in mismatched_numbers
+    ]
+    faults += [
+        Fault(row.line, staff_import.DECEASED, {"name": name})
+        for row in parsed.rows
+        for name in [strip_formula_prefix(row.cells.get("name", ""))]
+        if (name, row.cells.get("national_id", ""), row.cells.get("phone", "")) in deceased
     ]
     report_reading(table, parsed, [*parsed.faults, *faults])
     remember_choices(table, choices, parsed.layouts)

@@ -33,6 +33,12 @@ AMBIGUOUS_NAME = Refusal(
     N_("请在姓名后加注手机号或房号，以空格分隔。"),
     422,
 )
+_LOGIN_OR_NAME = Refusal(
+    "login_or_name",
+    N_("“%(name)s”既是一人的账号，又是另一人的姓名。"),
+    N_("请填写姓名，并在姓名后加注手机号或房号，以空格分隔。"),
+    422,
+)
 NAME_IN_USE = Refusal(
     "name_in_use",
     N_("%(name)s已有登记记录。"),
@@ -117,6 +123,19 @@ def find_typed(place: Place, typed: str, *, with_former: bool = False) -> KnownP
     name, _space, detail = typed.rpartition(" ")
     people = list_namesakes(place, name, with_former=with_former) if name else []
     return _require_unambiguous(_filter_confirmed(people, detail, detail), name)
+
+
+def find_by_login_or_name(place: Place, typed: str, *, with_former: bool = False) -> KnownPerson | None:
+    """Return the person meant by a login or a name. Raises `Refused` if it is one's login and another's name.
+
+    People choose their own logins, so a login must not outrank a neighbour's name.
+    """
+    account = queries.account(typed)
+    if account is None:
+        return find_typed(place, typed, with_former=with_former)
+    namesakes = list_namesakes(place, typed, with_former=with_former)
+    require(all(person.id == account.person_id for person in namesakes), _LOGIN_OR_NAME, name=typed)
+    return load_people([account.person_id])[account.person_id]
 
 
 def _filter_confirmed(people: Sequence[KnownPerson], phone: str, household: str) -> list[KnownPerson]:

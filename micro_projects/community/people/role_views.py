@@ -166,10 +166,7 @@ def _find_or_create_holder(form: GiveRole, place: Place, at: datetime) -> int:
         is_distinct = bool(newcomer.phone) or not directory.list_namesakes(place, newcomer.name)
         require(is_distinct, directory.NAME_IN_USE, name=newcomer.name)
         return invitation_actions.reserve_account(get_actor(), place, newcomer, login="", now=at)
-    account = queries.account(form.login.data)
-    if account is not None:
-        return _require_matching_name(account.person_id, form.name.data or "")
-    if known := directory.find_typed(place, form.login.data):
+    if known := directory.find_by_login_or_name(place, form.login.data):
         return _require_matching_name(known.id, form.name.data or "")
     if form.name.data and not place.needs_id_number and not RESIDENT_ID.fullmatch(form.login.data):
         return invitation_actions.reserve_account(get_actor(), place, newcomer, form.login.data, at)
@@ -259,9 +256,7 @@ def _render_close_confirmation(place: Place, person_id: int) -> str:
 
 def _find_person_id(place: Place, typed: str) -> int:
     """Return the id of the person with this name, login or ID number. Raises `Refused` (422) if there is none."""
-    if (account := queries.account(typed)) is not None:
-        return account.person_id
-    if known := directory.find_typed(place, typed, with_former=True):
+    if known := directory.find_by_login_or_name(place, typed, with_former=True):
         return known.id
     try:
         number = cell_types.IDENTITY.read(typed, ColumnFormat("", typed=True))
@@ -297,7 +292,8 @@ def reset_password(place: str) -> ResponseReturnValue:
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
-        account = require_found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
+        person = require_found(directory.find_by_login_or_name(area, form.login.data), rules.NO_SUCH_LOGIN)
+        account = require_found(queries.account(person.login), rules.NO_SUCH_LOGIN)
         actions.reset_password(get_actor(), area, account, new_hash, at)
     return _redirect_to_roles(area)
 

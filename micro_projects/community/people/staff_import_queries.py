@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import select
 
 from micro_projects.community.people import queries
+from micro_projects.community.people.deaths.queries import load_deceased
 from micro_projects.community.people.identity import AT_ONCE, match_people
 from micro_projects.community.people.matching import may_be_one_name
 from micro_projects.community.people.models import Account, Person, RoleHolding
@@ -57,6 +58,17 @@ def find_mismatched_id_numbers(lines: Sequence[RoleLine]) -> set[str]:
             if not may_be_one_name(name_by_number[number], names.get(person_by_number[number], ""))
         }
     return numbers
+
+
+def find_deceased(lines: Sequence[RoleLine]) -> set[tuple[str, str, str]]:
+    """Return the (name, ID number, phone) of the lines that would give a role to somebody who has died."""
+    person_ids = match_people(lines)
+    deceased = load_deceased({person_id for person_id in person_ids if person_id})
+    return {
+        (line.name, line.national_id, line.phone)
+        for line, person_id in zip(lines, person_ids, strict=True)
+        if person_id in deceased
+    }
 
 
 def own_logins(there: Mapping[RoleLine, int]) -> set[str]:

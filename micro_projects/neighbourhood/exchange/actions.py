@@ -55,9 +55,8 @@ def draft(
     if representative and not login:
         person_id = people_actions.add_person(by, representative, now).id
     else:
-        account = people_queries.account(login)
-        if account is None and (known := directory.find_typed(place, login)):
-            account = people_queries.account(known.login)
+        known = directory.find_by_login_or_name(place, login)
+        account = people_queries.account(known.login) if known else None
         person_id = require_found(account, NO_SUCH_LOGIN).person_id
     pii.require_no_personal_numbers(name, terms)
     subject = audit_trail.new_subject(

@@ -53,6 +53,9 @@ RECORDED = N_("%(name)s已登记议事会换届，尚待确认。如与选举结
 NAMESAKE = N_(
     "系统中已有同名人员%(name)s，但手机号或房号不同，将按新人员登记。如为同一人，请返回并仅填写姓名。"
 )
+_TAKEN_AS = N_(
+    "名单中的%(name)s将视为已登记的“%(person)s”，所填手机号或房号无从核对。如为另一人，请先将其列入名册，再填写姓名和房号。"
+)
 _LEAVERS = N_("%(names)s未列入“%(role)s”的名单，交接后将卸任。如其留任，请返回补填。")
 SCAN_TITLE = N_("选举记录")
 
@@ -131,6 +134,9 @@ def _identify_people(by: Actor, place: Place, election: rules.Election, now: dat
 def _find_or_add_person(by: Actor, place: Place, member: Member, now: datetime) -> int:
     known = directory.find_person(place, member.name, phone=member.phone, household=member.household)
     if known:
+        is_checked = (member.phone and known.phone) or (member.household and known.household)
+        if (member.phone or member.household) and not is_checked:
+            slips.warn(build_message(_TAKEN_AS, name=member.name, person=known.label))
         return known.id
     has_died = any(
         report.row.confirmed

@@ -78,15 +78,29 @@ def list_ended_terms(
         .order_by(RoleHolding.from_on, RoleHolding.id)
     )
     if without_successor:
-        later = aliased(RoleHolding)
-        query = query.where(
-            ~exists().where(
-                later.role == RoleHolding.role,
-                later.place_id == RoleHolding.place_id,
-                later.person_id != RoleHolding.person_id,
-                later.id > RoleHolding.id,
-                later.from_on >= RoleHolding.until_on,
-                ~later.acting,
-            )
-        )
+        query = query.where(_lacks_successor())
     return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def list_vacated_duties() -> set[tuple[str, str]]:
+    """Return the (area path, role) of each term that a death ended and nobody has taken over."""
+    query = (
+        select(Place.path, RoleHolding.role)
+        .join_from(EndedTerm, RoleHolding, RoleHolding.id == EndedTerm.holding_id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .join(DeathReport, DeathReport.id == EndedTerm.report_id)
+        .where(DeathReport.closed_at.is_(None), ~RoleHolding.acting, _lacks_successor())
+    )
+    return {(row[0], row[1]) for row in db.session.execute(query)}
+
+
+def _lacks_successor() -> ColumnElement[bool]:
+    later = aliased(RoleHolding)
+    return ~exists().where(
+        later.role == RoleHolding.role,
+        later.place_id == RoleHolding.place_id,
+        later.person_id != RoleHolding.person_id,
+        later.id > RoleHolding.id,
+        later.from_on >= RoleHolding.until_on,
+        ~later.acting,
+    )

@@ -10,7 +10,6 @@ from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import directory
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.deaths.actions import report_death
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -110,12 +109,8 @@ def add_member_post(place: str) -> ResponseReturnValue:
 
     def register_member(at: datetime) -> None:
         """Add the account named in the form as a council member."""
-        if account := people_queries.account(form.login.data):
-            person_id = account.person_id
-        else:
-            person_id = require_found(
-                directory.find_typed(community, form.login.data), refusals.NO_ACCOUNT
-            ).id
+        person = directory.find_by_login_or_name(community, form.login.data)
+        person_id = require_found(person, refusals.NO_ACCOUNT).id
         member_actions.add_member(
             get_actor(),
             community,

@@ -10,7 +10,6 @@ from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import directory
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
@@ -135,7 +134,7 @@ def announce(place: str, number: int) -> ResponseReturnValue:
 
 def _find_login(place: Place, typed: str) -> str:
     """Return the login of the candidate who was typed by login or by name."""
-    person = None if people_queries.account(typed) else directory.find_typed(place, typed)
+    person = directory.find_by_login_or_name(place, typed)
     if person is None:
         return typed
     require(person.login, seat_rules.CANDIDATE_WITHOUT_ACCOUNT, name=person.name)
