@@ -36,6 +36,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
+from support.client import read_refusal
 
 pytestmark = pytest.mark.integration
 PAGE = f"/c/{PLACE}/council/handover"
@@ -239,7 +240,7 @@ def test_outgoing_council_finishes_its_minutes_first(council, clock):
     council.sitting()
     council.record([*OLD, "冯管"])
     assert council.list_steps("handovers")[0].blocked
-    assert "纪要尚未办结" in council.post("affairs", f"{PAGE}/confirm", handover=1).text
+    assert read_refusal(council.post("affairs", f"{PAGE}/confirm", handover=1)) == "handover_meeting"
     sign_minutes(*unsigned)
     assert council.post("affairs", f"{PAGE}/confirm", handover=1).status_code == 409
     clock.move_to(council.list_steps("handovers")[0].not_before)
