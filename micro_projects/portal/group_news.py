@@ -96,8 +96,8 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
         title: SQLColumnExpression[str] | None = None,
     ) -> Select[*tuple[Any, ...]]:
         """Select the records that meet `conditions`, which must tie them to `SubjectRow`."""
-        columns = (SubjectRow.code, since.label("since"), literal("") if title is None else title)
-        query = select(literal(occasion), *columns, SubjectRow.id)
+        shown_title = literal("") if title is None else title
+        query = select(literal(occasion), SubjectRow.code, since.label("since"), shown_title, SubjectRow.id)
         return query.where(in_or_below(SubjectRow.path, below), *conditions)
 
     is_open_cycle = (Cycle.id == SubjectRow.id) & (Cycle.state == "open")

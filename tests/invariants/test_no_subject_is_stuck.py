@@ -121,6 +121,7 @@ ACTS: dict[str, dict[str, str]] = {
         "answer": "forum.feedback",
         "cancel": "forum.cancel",
         "lapse": "forum.forgotten",
+        "drop": "forum.forgotten",  # by the clock too, when its proposal ends
     },
     "forum_participant": {
         "take": "forum.sign_up forum.confirm forum.reply forum.call forum.check_in",
