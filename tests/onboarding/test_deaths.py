@@ -10,9 +10,13 @@ from onboarding.test_handover import OLD, PAGE, Council
 
 from builders.sole_community import HOLDERS, PLACE, issue_codes, join
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.actor import Actor
 from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
 
 pytestmark = pytest.mark.integration
@@ -83,6 +87,7 @@ def test_confirmed_death_ends_everything_and_two_people_reverse_it(council, app,
     admin.submit(DEATHS, "/reverse")
     assert council.post("admin", f"{DEATHS}/2/confirm").status_code == 403
     council.people["district"].submit(DEATHS, "/confirm")
+    assert "其账号已恢复" in council.sign_in("孙财").get("/letters").text
     assert is_signed_in(council.sign_in("孙财"))
     assert not is_signed_in(council.people["finance"])
     assert council.list_holders("finance") == ["孙财"]
@@ -108,6 +113,10 @@ def test_council_replaces_its_only_administrator_and_moderator(council, app):
     give_role(council, "district", "郑居民", "moderator")
     assert council.list_steps("deaths") == []
     assert list_findings(council) == []
+
+    worker.submit(DEATHS, "/reverse")
+    council.people["affairs"].submit(DEATHS, "/confirm")
+    assert "接任人也仍在任" in council.sign_in("郑居民").get("/letters").text
 
 
 def test_one_person_cannot_remove_the_auditor(council, app, clock):
@@ -155,3 +164,45 @@ def test_handover_that_names_the_dead_is_returned(council):
     record_death(council, "孙财", "worker", "officer")
     assert [step.name for step in council.list_steps("handovers")] == ["handover.return"]
     assert council.post("affairs", f"{PAGE}/confirm", handover=1).status_code == 422
+
+
+def test_reprinted_slip_never_gives_the_administrator_a_second_person(council, clock):
+    admin = council.people["admin"]
+    council.sitting()
+    council.people["officer"].submit(f"/c/{PLACE}/2026/open")
+    clock.forward(timedelta(days=1))
+    admin.submit(DEATHS, "/deaths", person=council.find_person("孙财").token)
+    give_role(council, "admin", HOLDERS["admin"], "finance")
+    issuer = Actor(council.find_person(HOLDERS["admin"]).id, HOLDERS["admin"])
+    member_id = council.find_person(HOLDERS["affairs"]).id
+    with council.app.app_context(), begin_write() as now:
+        codes = activation_actions.generate_codes([member_id])
+        activation_actions.put_in_force(issuer, place_queries.place(PLACE).id, codes, now)
+    council.use_code(codes[member_id])
+    clock.forward(timedelta(days=40))
+    council.people["puppet"] = council.sign_in(HOLDERS["affairs"])
+    for path in (f"{DEATHS}/1/confirm", "/appointments"):
+        assert 'data-refusal="second_person_same_hands"' in council.post("puppet", path, appointment=1).text
+
+    colleague = council.sign_in(HOLDERS["worker"])
+    page = colleague.get("/appointments")
+    assert "一人兼任不相容的角色" in page.text
+    assert "appointment" not in page.form("/appointments").values
+    colleague.submit(DEATHS, "/confirm")
+    assert council.list_holders("finance") == []
+
+
+def test_subject_sends_back_one_colleagues_reports_but_not_a_second_colleagues(council, clock):
+    token = council.find_person("孙财").token
+    clock.forward(timedelta(minutes=1))
+    council.people["admin"].submit(DEATHS, "/deaths", person=token)
+    assert "账号仍在使用" not in council.people["affairs"].get(DEATHS).text
+    treasurer = council.sign_in("孙财")
+    assert "账号仍在使用" in council.people["affairs"].get(DEATHS).text
+    treasurer.submit(DEATHS, "/decline")
+    council.people["admin"].submit(DEATHS, "/deaths", person=token)
+    treasurer.submit(DEATHS, "/decline")
+    council.people["worker"].submit(DEATHS, "/deaths", person=token)
+    assert council.post("finance", f"{DEATHS}/3/decline").status_code == 403
+    council.people["affairs"].submit(DEATHS, "/confirm")
+    assert council.list_holders("finance") == []

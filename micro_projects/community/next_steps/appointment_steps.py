@@ -52,7 +52,9 @@ def _build_record(row: PendingAppointment) -> OpenRecord:
 
 def _build_confirmation(scope: Scope, row: PendingAppointment, unproven: Mapping[int, datetime]) -> NextStep:
     """Ask the staff who can confirm it, or else the members. A new password is waited out; probation is not."""
-    colleagues = [scope.actors[key] for key in scope.find_people(CONFIRMERS, row.place.id)]
+    colleagues = [
+        scope.actors[key] for key in scope.find_people(CONFIRMERS, row.place.id) - row.load_linked()
+    ]
     able: list[Actor] = []
     for at in sorted(
         {scope.now, *(until for until in unproven.values() if until <= scope.now + THEIRS_AFTER)}

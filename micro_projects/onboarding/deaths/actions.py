@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
+from sqlalchemy import select
+
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -13,10 +15,10 @@ from micro_projects.community.people.appointments.rules import holds_office_near
 from micro_projects.community.people.deaths import queries, rules
 from micro_projects.community.people.deaths.models import DeathReport, EndedTerm
 from micro_projects.community.people.deaths.queries import NamedReport
-from micro_projects.community.people.models import Account, PersonKey, RollEntry
+from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.resident_rules import REASONS
-from micro_projects.community.people.rules import UNNAMED
+from micro_projects.community.people.rules import ROLES, UNNAMED
 from micro_projects.community.people.sign_in.resident_actions import end_sign_ins
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.seats import member_actions, renewal_actions
@@ -25,7 +27,7 @@ from micro_projects.disclosure.log.writer import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.onboarding.deaths.conditions import may_confirm, may_decline
+from micro_projects.onboarding.deaths.conditions import find_obstacle, may_decline
 from micro_projects.web import slips
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE
@@ -33,7 +35,11 @@ from micro_projects.web.i18n.messages import build_message
 
 _CONFIRMED = N_("%(place)s任职人员%(name)s去世，已经两位任职人员核实，其席位和职务随之终止。")
 _REVERSED = N_("%(place)s任职人员%(name)s的去世登记有误，经两位任职人员核实，现予撤销。")
-_DECLINED = N_("关于%(name)s的去世登记或撤销申请已被退回。")
+_DECLINED = N_("%(name)s的去世登记已被退回，其席位、职务和账号不变。")
+_DENIED = N_("%(name)s的去世登记已由其本人账号退回。如确已去世，请另一位同事重新登记。")
+_REVERSAL_DECLINED = N_("撤销%(name)s去世登记的申请已被退回，去世登记仍然有效。")
+_RESTORED = N_("%(name)s的去世登记有误，已予撤销，其账号已恢复。")
+_EXTRA_HOLDER = N_("%(name)s已恢复%(role)s任职，接任人也仍在任。请管理员核对是否需要结束一方的任期。")
 _SEAT_GONE = N_("%(name)s的原席位已有人接任或已撤销，不予恢复。")
 
 
@@ -41,7 +47,8 @@ def confirm_report(by: Actor, place: Place, report_id: int, now: datetime) -> No
     """Confirm a death or its reversal as the second person, publish it and carry it out."""
     permit(by, "people.confirm_death", place.id, place.path)
     report = _get_report(by, report_id, confirmed=False)
-    require(may_confirm(by, report, now), rules.NOT_SECOND)
+    if obstacle := find_obstacle(by, report, now):
+        raise obstacle
     row = report.row
     row.decided_by = by.id
     row.decided_at = now
@@ -68,7 +75,8 @@ def decline_report(by: Actor, place: Place, report_id: int, now: datetime) -> No
         by, "people.decline_death", None, now, person=row.person_id, place=row.place_id
     )
     _restore_roll_entry(by, row, now)
-    message = build_message(_DECLINED, name=report.name)
+    msgid = _REVERSAL_DECLINED if row.reverses_id else _DENIED if by.id == row.person_id else _DECLINED
+    message = build_message(msgid, name=report.name)
     people_hookspecs.notify_people.emit({row.reported_by, row.person_id} - {by.id}, message, "/account", now)
 
 
@@ -142,7 +150,10 @@ def _reverse_death(by: Actor, report: NamedReport, now: datetime) -> None:
     terms = queries.list_ended_terms([death.id])
     if any(holding.role not in UNNAMED for _ended, holding in terms):
         _disclose("people.death_reversed", _REVERSED, by, report, now)
+    concerned = {death.person_id, death.reported_by, report.row.reported_by}
     for ended, holding in terms:
+        successors = _find_successors(holding, now)
+        concerned |= successors
         since = max(now.astimezone(ZONE).date(), holding.until_on or date.min)
         # A substitute is named again if needed, and a project's supervisor was replaced by a reserve.
         if holding.acting or holding.role == "supervisor" or (ended.until_on or date.max) <= since:
@@ -158,8 +169,35 @@ def _reverse_death(by: Actor, report: NamedReport, now: datetime) -> None:
                 now=now,
                 confirmed_by=by.id,
             )
+            if successors:
+                _tell_of_extra_holder(report, holding, successors, now)
         elif not renewal_actions.reinstate_member(by, holding, since, ended.until_on, now):
             slips.warn(build_message(_SEAT_GONE, name=report.name))
+    message = build_message(_RESTORED, name=report.name)
+    people_hookspecs.notify_people.emit(concerned - {by.id}, message, "/account", now)
+
+
+def _find_successors(holding: RoleHolding, now: datetime) -> set[int]:
+    """Return who has been given the same role since a death ended this term, and still has it."""
+    query = select(RoleHolding.person_id).where(
+        RoleHolding.role == holding.role,
+        RoleHolding.place_id == holding.place_id,
+        RoleHolding.person_id != holding.person_id,
+        RoleHolding.id > holding.id,
+        RoleHolding.from_on >= holding.until_on,
+        RoleHolding.until_on.is_(None) | (RoleHolding.until_on > now.astimezone(ZONE).date()),
+    )
+    return set(db.session.scalars(query))
+
+
+def _tell_of_extra_holder(
+    report: NamedReport, holding: RoleHolding, successors: set[int], now: datetime
+) -> None:
+    place = db.session.get_one(Place, holding.place_id)
+    admins = {holder.person_id for holder in people_queries.holders(place.path, now, ["admin"])}
+    message = build_message(_EXTRA_HOLDER, name=report.name, role=build_message(ROLES[holding.role]))
+    people_hookspecs.notify_people.emit(admins, message, f"/people/{place.code}", now)
+    people_hookspecs.notify_people.emit(successors - admins, message, "/account", now)
 
 
 def _restore_roll_entry(by: Actor, report: DeathReport, now: datetime) -> None:

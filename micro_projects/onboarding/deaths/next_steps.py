@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.next_steps.assignment import assign_step, get_place_code
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.appointments.queries import list_pending, load_unproven
+from micro_projects.community.people.appointments.queries import list_pending, load_linked, load_unproven
 from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.deaths import queries, rules
 from micro_projects.community.people.deaths.queries import NamedReport
@@ -53,7 +53,7 @@ def _iter_confirmations(scope: Scope, reports: Sequence[NamedReport]) -> Iterato
             person_id=row.person_id,
             reporter_id=row.reported_by,
             unproven=unproven,
-        )
+        ) - load_linked(row.reported_by, row.reported_at)
         remedy = N_("请联系其他任职人员确认，或撤回登记")
         yield NextStep(
             "death.confirm",

@@ -12,7 +12,7 @@ from wtforms import SelectChoice
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.appointments.rules import holds_office_near
 from micro_projects.community.people.deaths import actions as report_actions
-from micro_projects.community.people.deaths import queries, rules
+from micro_projects.community.people.deaths import queries
 from micro_projects.community.people.independence import overlap
 from micro_projects.community.people.leave import display
 from micro_projects.community.people.leave import queries as leave_queries
@@ -109,11 +109,15 @@ def _render_page(place: Place, refused: Refused | None, form: DeathForm | None =
         place=place,
         form=form or _fill_choices(DeathForm(None), place),
         undecided=[
-            (report, conditions.may_confirm(by, report, now()), conditions.may_decline(by, report))
+            (
+                report,
+                format_refusal_lines(conditions.find_obstacle(by, report, now())),
+                conditions.may_decline(by, report),
+                conditions.find_last_activity(report),
+            )
             for report in undecided
         ],
         deaths=[report for report in reports if report.row.confirmed and report.row.id not in disputed],
         names=people_queries.names([report.row.reported_by for report in undecided]),
-        rules=rules,
         extra=format_refusal_lines(refused),
     )

@@ -10,8 +10,8 @@ from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.appointments.queries import load_unproven
-from micro_projects.community.people.appointments.rules import CONFIRMERS, are_two_people
+from micro_projects.community.people.appointments.queries import load_linked, load_unproven
+from micro_projects.community.people.appointments.rules import CONFIRMERS, SAME_HANDS, are_two_people
 from micro_projects.community.people.deaths.queries import load_deceased
 from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.community.people.models import RoleHolding
@@ -87,6 +87,7 @@ class Conditions:
     def find_confirmers(self, handover: Handover) -> frozenset[int]:
         """Return the affairs supervisors who can confirm; failing them, or once they are late, the reviewers."""
         new_roles = {person.id: person.roles for person in self.successors[handover.id]}
+        linked = load_linked(handover.recorded_by, handover.recorded_at)
 
         def require_impartial(person: Actor) -> None:
             gained = new_roles.get(person.id, frozenset()) - {
@@ -94,6 +95,7 @@ class Conditions:
             }
             require(gained.isdisjoint({"admin", *MONEY_ROLES}), rules.NOT_CONFIRMER)
             require(are_two_people(handover.recorded_by, person, self._unproven), rules.NOT_CONFIRMER)
+            require(person.id not in linked, SAME_HANDS)
 
         supervisors = self.scope.find_people({"affairs"}, handover.place_id, check=require_impartial)
         if supervisors and self.scope.now < compute_deadline(handover):

@@ -69,6 +69,7 @@ def decide_appointments(by: Actor, ids: Collection[int], now: datetime, *, confi
     for pending in chosen:
         withdraws = not confirm and may(by, "people.give_role", pending.place.id, pending.place.path)
         require(withdraws or pending.may_be_confirmed_by(by, unproven), rules.NOT_SECOND)
+        require(withdraws or by.id not in pending.load_linked(), rules.SAME_HANDS)
         if confirm:
             require(pending.appointment.id not in outdated, rules.OUTDATED)
             _grant_role(by, pending, now)

@@ -7,18 +7,23 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import (
+    ColumnElement,
     Executable,
     exists,
     func,
     select,
+    union_all,
 )
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people import office_queries
+from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.appointments import rules
 from micro_projects.community.people.appointments.models import Appointment
 from micro_projects.community.people.deaths.queries import is_deceased
 from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.people.queries import in_force
+from micro_projects.community.people.role_conflicts import Assignment, Conflict, find_conflicts
 from micro_projects.community.people.rules import SET_BY_OTHERS, THEIRS_AFTER
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
@@ -42,6 +47,10 @@ class PendingAppointment(NamedTuple):
             and rules.holds_office_near(person, self.place.path)
             and rules.are_two_people(self.appointment.requested_by, person, unproven)
         )
+
+    def load_linked(self) -> set[int]:
+        """Return the accounts that could be in its requester's hands."""
+        return load_linked(self.appointment.requested_by, self.appointment.requested_at)
 
 
 def list_pending() -> list[PendingAppointment]:
@@ -80,6 +89,26 @@ def find_outdated(now: datetime) -> set[int]:
     )
 
 
+def load_conflicts(rows: Collection[PendingAppointment]) -> dict[int, list[Conflict]]:
+    """Return, by appointment id, the conflicts with its person's roles and their other appointments among `rows`."""
+    proposed = {
+        row.id: Assignment(row.person_id, name, row.role, place.path, place.name, row.from_on, row.until_on)
+        for row, place, name, _requester in rows
+    }
+    query = (
+        select(RoleHolding, Person.public_name, Place)
+        .join(Person, Person.id == RoleHolding.person_id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.person_id.in_([row.appointment.person_id for row in rows]))
+    )
+    held = [
+        Assignment(term.person_id, name, term.role, place.path, place.name, term.from_on, term.until_on)
+        for term, name, place in (db.session.execute(query) if rows else ())
+    ]
+    conflicts = find_conflicts([*held, *proposed.values()])
+    return {key: [pair for pair in conflicts if new in pair] for key, new in proposed.items()}
+
+
 def find_running_since() -> datetime | None:
     """Return when the installation's first batch opened; None while it is being set up."""
     batches = select(SubjectRow.id).where(SubjectRow.kind == "cycle")
@@ -110,6 +139,35 @@ def load_unproven(
                 (person_id, at + THEIRS_AFTER) for person_id, at in db.session.execute(query) if person_id
             ]
     return {person_id: until for person_id, until in sorted(waits) if until > now}
+
+
+def load_linked(first_id: int, asked_at: datetime) -> set[int]:
+    """Return the office holders who never count as the second person for one request, however long it waits.
+
+    They and its author got a password from each other, or from the same person. First slips from before the
+    first batch or from an outgoing office holder are left out, since one person prints a new council's.
+    """
+    since = asked_at - rules.ISSUER_MEMORY
+    in_office = select(RoleHolding.person_id)
+    is_reset = (AuditEntry.act == "people.reset_password") & (AuditEntry.at > since)
+    typed = select(AuditEntry.person_id, AuditEntry.on_behalf_of).where(
+        is_reset, AuditEntry.person_id.is_not(None), AuditEntry.on_behalf_of.in_(in_office)
+    )
+    is_later_slip = exists().where(
+        is_reset, AuditEntry.on_behalf_of == Activation.person_id, AuditEntry.at == Activation.used_at
+    )
+    counts: ColumnElement[bool] = is_later_slip
+    if running_since := find_running_since():
+        still_in_office = in_office.where(in_force(asked_at.astimezone(ZONE).date()))
+        counts |= (Activation.issued_at > running_since) & Activation.issued_by.in_(still_in_office)
+    printed = select(Activation.issued_by, Activation.person_id).where(
+        Activation.person_id.in_(in_office),
+        Activation.issued_by.is_not(None),
+        Activation.used_at > since,
+        counts,
+    )
+    issues = [(row[0], row[1]) for row in db.session.execute(union_all(typed, printed))]
+    return rules.find_linked(first_id, issues)
 
 
 def _list_probations(person_ids: Collection[int], running_since: datetime) -> list[tuple[int, datetime]]:

@@ -7,6 +7,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.appointments import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.role_conflict_queries import format_warnings
 from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
@@ -38,19 +39,23 @@ def _render_page(refused: Refused | None) -> str:
     people = {by.id, *(row.appointment.requested_by for row in rows)}
     unproven = queries.load_unproven(people, context.now()) if rows else {}
     outdated = queries.find_outdated(context.now()) if rows else set()
-    confirmable = [
-        row for row in rows if row.appointment.id not in outdated and row.may_be_confirmed_by(by, unproven)
-    ]
+    obstacles = {
+        **{row.appointment.id: rules.NOT_SECOND for row in rows if not row.may_be_confirmed_by(by, unproven)},
+        **{row.appointment.id: rules.SAME_HANDS for row in rows if by.id in row.load_linked()},
+        **dict.fromkeys(outdated, rules.OUTDATED),
+    }
+    confirmable = [row for row in rows if row.appointment.id not in obstacles]
+    conflicts = queries.load_conflicts(confirmable)
     return render_template(
         "community/people/appointments.html",
         confirmable=confirmable,
-        outdated=outdated,
+        obstacles=obstacles,
+        warnings={key: format_warnings(pairs, context.now()) for key, pairs in conflicts.items()},
         waiting=[
             (row, may(by, "people.give_role", row.place.id, row.place.path))
             for row in rows
             if row not in confirmable
         ],
         roles=ROLES,
-        rules=rules,
         extra=format_refusal_lines(refused),
     )

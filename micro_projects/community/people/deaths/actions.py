@@ -10,6 +10,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.deaths import queries, rules
 from micro_projects.community.people.deaths.models import DeathReport
 from micro_projects.community.places.models import Place
@@ -43,7 +44,8 @@ def report_death(
         db.session.add(report)
         audit_trail.write_audit_entry(by, "people.report_death", None, now, person=person_id, place=area.id)
         message = build_message(_ABOUT_YOU, name=by.name, alert=True)
-        people_hookspecs.notify_people.emit([person_id], message, "/account", now, at_once=True)
+        url = f"/people/{area.code}/deaths" if any(term.role in CONFIRMERS for term in terms) else "/account"
+        people_hookspecs.notify_people.emit([person_id], message, url, now, at_once=True)
     report.entry_id = entry_id or report.entry_id
     return report
 

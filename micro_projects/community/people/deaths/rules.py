@@ -10,6 +10,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal
 
 TIME_TO_REPLACE = timedelta(days=30)
+OBJECTION_MEMORY = timedelta(days=90)
+"""How long after sending one colleague's report back its subject cannot send back another's."""
 
 DECEASED = Refusal(
     "deceased",
@@ -29,7 +31,22 @@ ERASED = Refusal(
 )
 NOT_SECOND = Refusal(
     "death_second_person",
-    N_("登记人、被登记人、下级任职人员，以及新近任职或刚由他人设置密码的人员，不得确认该项登记。"),
+    N_("登记人和被登记人不得确认该项登记。"),
+    N_("请由另一位同事确认。"),
+    403,
+)
+LOWER_LEVEL = Refusal(
+    "death_lower_level", N_("该项登记须由被登记人的同级或上级任职人员确认。"), N_("请由另一位同事确认。"), 403
+)
+TOO_NEW = Refusal(
+    "death_confirmer_too_new",
+    N_("您新近任职或密码刚由他人设置，%(until)s前不得确认该项登记。"),
+    N_("请由另一位同事确认。"),
+    403,
+)
+REPORTER_TOO_NEW = Refusal(
+    "death_reporter_too_new",
+    N_("登记人新近任职或密码刚由他人设置，%(until)s前管理员不得确认该项登记。"),
     N_("请由另一位同事确认。"),
     403,
 )
