@@ -195,9 +195,11 @@ def test_withdrawn_repriced_and_postponed_items_under_rules_with_two_meetings(ba
     assert f"第2项：{ENDED['withdrawn']}" in refusals
     assert f"第3项：{obstacles.CHANGED}" in refusals
     enter(council, {"item-4-motion": "defer"})
+    assert ENDED["withdrawn"] in read_page(batch, f"/sessions/{council.code}/paper/review").text
     confirm(council)
     minutes = batch.read("resident02", f"/sessions/{council.code}/minutes")
     assert (minutes.count(ENDED["withdrawn"]), minutes.count("本项留待下次会议")) == (1, 1)
+    assert "1项提案已撤回，1项未议决" in minutes
     assert re.search(r"留待下次会议的：第\d项", minutes)  # only the one that returns
 
     council.convene(

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import DELAYS, find_item_obstacles
 from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.convening.upcoming_motions import NOT_READY
+from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.paper_records import actions, queries, rules
 from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
@@ -29,6 +30,7 @@ from micro_projects.deliberation.council.sessions import queries as session_quer
 from micro_projects.deliberation.council.sessions import stored_messages
 from micro_projects.deliberation.council.sessions.forms import Reason
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.outcomes import load_endings
 from micro_projects.deliberation.council.sessions.rules import CHANNELS, MOTION_STATES
 from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.disclosure.departures.queries import list_departures
@@ -139,11 +141,13 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
     permit(get_actor(), "session.read_record", place.id, place.path)
     record = queries.find_record(session.id)
     record_version(record.id if record else 0)
+    session_state = load_session_state(session)
     return render_template(
         "deliberation/council/paper/review.html",
         session=session,
         place=place,
-        session_state=load_session_state(session),
+        session_state=session_state,
+        endings={key: ENDED[state] for key, state in load_endings(session_state.items).items()},
         record=record,
         departures=list_departures(session.ref) if session.has_departures else (),
         results=json.loads(record.results_json) if record else None,

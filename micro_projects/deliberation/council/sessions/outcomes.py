@@ -12,12 +12,14 @@ from flask_babel import ngettext
 from sqlalchemy import Select, select
 
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.sessions import rules, stored_messages
-from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.state import DECISIVE, choice_of
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
 
@@ -44,6 +46,9 @@ _RESULTS = {
     "waiting": (N_("未开始"), "waiting"),
     "open": (N_("审议中"), "running"),
     "undecided": (N_("未议决"), "ended"),
+    "withdrawn": (N_("提案已撤回"), "ended"),
+    "merged": (N_("提案已合并"), "ended"),
+    "ended": (N_("提案已终止"), "ended"),
 }
 
 
@@ -52,6 +57,8 @@ class Outcome(NamedTuple):
 
     item: AgendaItem
     motion: Motion | None
+    ending: str = ""
+    """The state of its proposal, if that ended before the session did."""
 
     @property
     def title(self) -> str:
@@ -80,6 +87,8 @@ class Outcome(NamedTuple):
     @property
     def result(self) -> str:
         """A key of `_RESULTS`."""
+        if self.motion is None and self.ending:
+            return self.ending if self.ending in ("withdrawn", "merged") else "ended"
         if self.motion is None:
             return self.item.state if self.item.state in ("waiting", "open") else "undecided"
         is_procedural = self.motion.state == "carried" and self.motion.kind != "main"
@@ -116,11 +125,31 @@ def list_outcomes(items: Sequence[AgendaItem], motions: Sequence[Motion]) -> lis
         filter(is_decision, motions), key=lambda row: (vote_rules.part_key(row.part), row.number)
     ):
         deciding[motion.item_id].append(motion)
-    return [Outcome(item, decision) for item in items for decision in deciding.get(item.id, [None])]
+    endings = load_endings([item for item in items if item.state == "put_off"])
+    return [
+        Outcome(item, decision, endings.get(item.id, ""))
+        for item in items
+        for decision in deciding.get(item.id, [None])
+    ]
+
+
+def load_endings(items: Sequence[AgendaItem]) -> dict[int, str]:
+    """Return, by item id, the state of each proposal that ended before its session did."""
+    item_ids = [item.id for item in items if item.subject_kind == "proposal"]
+    if not item_ids:
+        return {}
+    query = (
+        select(AgendaItem.id, Proposal.state)
+        .join(Proposal, Proposal.id == AgendaItem.subject_id)
+        .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
+        .where(AgendaItem.id.in_(item_ids), Proposal.state.in_(list(ENDED)))
+        .where(CouncilSession.ended_at.is_(None) | (Proposal.state_since <= CouncilSession.ended_at))
+    )
+    return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def load_outcomes(session_ids: Sequence[int]) -> dict[int, list[Outcome]]:
-    """Return each session's outcomes in agenda order, in one query."""
+    """Return each session's outcomes in agenda order."""
     rows = db.session.execute(*_select_items_and_motions(session_ids)).all()
     items = list(dict.fromkeys(row[0] for row in rows))
     by_session: dict[int, list[Outcome]] = {session_id: [] for session_id in session_ids}
@@ -150,6 +179,9 @@ def summarise_outcomes(outcomes: Sequence[Outcome]) -> str:
             sum(counts[key] for key in ("refer", "to_residents", "to_office", "granted", "denied")),
         ),
         (N_("%(n)d项表决无效"), counts["voided"]),
+        (N_("%(n)d项提案已撤回"), counts["withdrawn"]),
+        (N_("%(n)d项提案已合并"), counts["merged"]),
+        (N_("%(n)d项提案已终止"), counts["ended"]),
         (N_("%(n)d项未议决"), counts["undecided"]),
     )
     passed = (
