@@ -23,7 +23,13 @@ from support.disclosure_check import SCHEMAS
 
 OWN_RENDERERS = ("pack", "period")
 """A batch's rules and a notice's period have tables and tests of their own."""
-MAP_KEYS = {"arguments": "for", "balances": "pool", "days": "2031-07-19", "found": "safety", "turnout": "web"}
+MAP_KEYS = {
+    "arguments": "none",
+    "balances": "pool",
+    "days": "2031-07-19",
+    "found": "safety",
+    "turnout": "web",
+}
 """A key for each dict that is keyed by code or date."""
 UNLISTED_CODES = {
     "age": ["18_34"],

@@ -48,6 +48,7 @@ KINDS = (
 CODES = {
     "argument": STANCES
     | {
+        "none": STANCES[""],
         "questions": N_("提问"),
         "unanswered": N_("未答复的提问"),
         "replies": N_("回复"),
