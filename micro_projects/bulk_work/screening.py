@@ -174,6 +174,10 @@ class ScreeningTable(BaseConditionTable):
         """Return whether the proposal awaits screening."""
         return record.state == "seconded"
 
+    def get_version(self, record: Proposal) -> str:
+        """Also notice a ground that community staff have noted meanwhile."""
+        return f"{super().get_version(record)} {self.noted_grounds.get(record.id) or ''}".rstrip()
+
     def get_warning(self, proposal: Proposal) -> str:
         """Point out a ground that community staff noted."""
         ground = self.noted_grounds.get(proposal.id)

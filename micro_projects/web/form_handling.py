@@ -156,6 +156,8 @@ def _iter_submitted_long_texts() -> Iterator[tuple[str, str]]:
     long_fields = g.get("long_texts", {})
     long_field_names = set() if long_fields else list_long_text_names()
     for name, value in request.form.items():
+        if name in g.get("unedited_fields", ()):  # the optimistic lock put a newer value in its place
+            continue
         if name in long_fields:
             yield long_fields[name].label.text, clean_paragraphs(value)
         elif (

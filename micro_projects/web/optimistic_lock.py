@@ -129,6 +129,7 @@ def _require_same_values(form: Form, values: Values, labels: Mapping[str, str]) 
             g.saved_meanwhile.append((label, describe_value(field, changed[name])))
             if typed[name] == shown.get(name):
                 fill_field(field, changed[name])
+                g.setdefault("unedited_fields", set()).add(field.name)
     g.told_of_change = True
     g.told_of_values = "-".join(_hash_values(values))
     raise Refused(CHANGED)

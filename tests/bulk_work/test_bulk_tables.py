@@ -26,6 +26,7 @@ from micro_projects.proposals.conditions.rules import ASPECTS
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Decision
 from micro_projects.proposals.proposal.transitions import transition_proposal
+from micro_projects.proposals.screening.actions import prepare_screening
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
@@ -97,6 +98,16 @@ def test_refused_row_is_named_and_nothing_is_saved_or_lost(app, seconded):
     assert list_audited("proposal.screen_in") == []
     officer.press(page, SUBMIT, rows=FIRST)
     assert [p.state == "seconded" for p in seconded] == [False, True]
+
+
+def test_row_is_refused_if_a_ground_was_noted_meanwhile(app, story, seconded):
+    officer = Person(app, "officer")
+    stale = officer.open(URL + "screening")
+    with begin_write() as now:
+        prepare_screening(story.as_("worker1"), seconded[0], "manager_duty", "属于物业职责。", now)
+    page = officer.press(stale, SUBMIT, 422)
+    assert f"{FIRST} {TEXT.title}：您打开页面后" in page.text
+    assert "社区提示可能涉及" in page.text
 
 
 def test_stale_unknown_and_missing_rows_are_refused(app, seconded):

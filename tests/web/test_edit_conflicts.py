@@ -96,12 +96,22 @@ def test_screening_notes_reopen_filled_and_are_not_overwritten(inside, clock, fo
     assert refused.form("/prepare").values["note"].strip() == "没有问题。"
 
 
+def test_screening_decision_is_refused_once_after_a_new_note(inside, clock, founded, visits) -> None:
+    path = f"/proposals/{Story(inside, clock, founded).begin().seconded().code}/screening"
+    page = visits.opens("officer", path)
+    visits.presses("worker1", path, "/prepare", note="属于物业职责。")
+    refused = visits.presses("officer", page, "/screening", 409, passed="yes")
+    assert read_saved_meanwhile(refused) == ["属于物业职责。"]
+    visits.presses("officer", refused, "/screening", passed="yes")
+
+
 def test_worker_adding_an_estimate_keeps_the_authors_new_text(inside, clock, founded, visits) -> None:
     path = f"/proposals/{Story(inside, clock, founded).begin().draft().code}/edit"
     author_page = visits.opens("resident01", path)
     worker_page = visits.opens("worker1", path)
     visits.presses("resident01", author_page, "/edit", wish="改装三张带扶手的长椅。")
     refused = visits.presses("worker1", worker_page, "/edit", 409, estimate="9000")
+    assert "可复制备用" not in refused.text
     visits.presses("worker1", refused, "/edit")
     saved = visits.opens("resident01", path).form("/edit").values
     assert (saved["wish"].strip(), float(saved["estimate"].replace(",", ""))) == (

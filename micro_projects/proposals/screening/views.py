@@ -34,7 +34,6 @@ from micro_projects.web.optimistic_lock import (
     guard_edit,
     record_values,
     record_version,
-    require_unchanged,
 )
 from micro_projects.web.preview import publish
 
@@ -79,9 +78,14 @@ def screen(code: str) -> ResponseReturnValue:
     proposal = queries.by_code(code)
     offer_grounds(form, queries.cycle_of(proposal).pack)
 
+    @guard_edit(
+        form,
+        lambda: _read_findings(queries.screening(proposal.id)),
+        version=lambda: proposal.version,
+        labels={"noted_text": _("社区核对情况")},
+    )
     def save_screening(at: datetime) -> None:
-        """Record the screening decision unless the text changed since the page was loaded."""
-        require_unchanged(proposal.version)
+        """Record the screening decision unless the text or the notes changed since the page was loaded."""
         passed = form.passed.data == "yes"
         actions.screen(
             get_actor(), proposal, passed, form.ground.data, form.get_reason(), at, **form.get_filled()
@@ -106,6 +110,12 @@ def _read_notes(row: Screening | None) -> Values:
     return {"ground": row.prepared_ground, "note": row.prepared_note} if row else {"ground": "", "note": ""}
 
 
+def _read_findings(row: Screening | None) -> Values:
+    """Return the notes that a decision rests on, under names that its own fields do not have."""
+    notes = _read_notes(row)
+    return {"noted_ground": notes["ground"], "noted_text": notes["note"]}
+
+
 def _lead_on(proposal: Proposal, step_name: str) -> str:
     """Return where a saved form leads. After "Save and next", that page confirms it and counts what is left."""
     if "go_on" not in request.form:
@@ -128,6 +138,7 @@ def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra
     require(prepares or not is_recused, rules.OWN_INTEREST)
     record_version(proposal.version)
     notes = record_values(_read_notes(details.screening), url_for("proposals.prepare", code=proposal.code))
+    record_values(_read_findings(details.screening), url_for("proposals.screen", code=proposal.code))
     notes_form = notes_form or PrepareForm(formdata=None, data=notes)
     for form in (notes_form, decision_form):
         offer_grounds(form, details.cycle.pack)
