@@ -43,6 +43,7 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.proposal.second_transfer import transfer_seconds
 from micro_projects.proposals.proposal.transitions import (
@@ -194,7 +195,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
         require(entry.place_id == proposal.place_id and entry.removed_at is None, rules.NOT_LISTED)
     else:
         entry = require_found(queries.entry_of(by.id, proposal.place_id), rules.NOT_LISTED)
-    require(entry.person_id != proposal.author_id, rules.OWN_PROPOSAL)
+    require(entry.person_id not in authors(proposal.id), rules.OWN_PROPOSAL)
     require(not seconding_queries.has_seconded(proposal.id, entry.id), rules.ALREADY_SECONDED)
     db.session.add(
         Second(proposal_id=proposal.id, entry_id=entry.id, at=now, by_staff=by.id != entry.person_id)
@@ -313,7 +314,7 @@ def carry(
     hand_over_followers(old.ref, proposal.ref, now)
     for photo, caption in photos:
         add_photo(by, proposal, photo, caption, now)
-    transfer_seconds([old], proposal)
+    transfer_seconds([old], proposal, now)
     if not authorship.needs_seconders(proposal, cycle):
         skip_seconding(by, proposal, now)
         return proposal

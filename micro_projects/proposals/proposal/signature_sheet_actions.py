@@ -13,6 +13,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.actions import require_open_to_support
 from micro_projects.proposals.proposal.models import Proposal, Second
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.transitions import is_worker, transition_proposal
 from micro_projects.web.access import permit
 
@@ -28,7 +29,7 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     require_open_to_support(proposal, cycle, now)
     all_on_roll = all(entry.place_id == proposal.place_id and entry.removed_at is None for entry in entries)
     require(entries and all_on_roll, rules.NOT_LISTED)
-    require(all(entry.person_id != proposal.author_id for entry in entries), rules.OWN_PROPOSAL)
+    require(authors(proposal.id).isdisjoint(entry.person_id for entry in entries), rules.OWN_PROPOSAL)
     ids = {entry.id for entry in entries}
     require(
         len(ids) == len(entries) and not seconding_queries.seconding(proposal.id, ids), rules.ALREADY_SECONDED

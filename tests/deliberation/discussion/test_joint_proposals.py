@@ -95,6 +95,14 @@ def test_merged_seconds_keep_origin_and_state(story: Story, pair: tuple[Proposal
     assert "非本人意愿，取消附议" in Objecting(story).sees("resident21", f"/proposals/{pair[0].code}")
 
 
+def test_no_author_supports_their_joint_proposal(story: Story, pair: tuple[Proposal, Proposal]) -> None:
+    if not read_second(story, pair[0], "resident02"):
+        give_second(story, pair[0], "resident02", "own")
+    merge(story, *pair)
+    assert read_second(story, pair[0], "resident02") == ""
+    assert list(integrity.seconds()) == []
+
+
 def test_carried_second_can_still_be_disowned(story: Story) -> None:
     proposal = story.deliberating()
     give_second(story, proposal, "resident20", "staff")

@@ -251,7 +251,7 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
         proposal_hookspecs.review_new_version(by, survivor, now)
         audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
         procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
-    transfer_seconds([proposal for _, proposal, _ in parts if proposal.id != survivor.id], survivor)
+    transfer_seconds([proposal for _, proposal, _ in parts if proposal.id != survivor.id], survivor, now)
     for _, proposal, _ in parts:
         if proposal.id != survivor.id:
             proposal.merged_into_id = survivor.id
