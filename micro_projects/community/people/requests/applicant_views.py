@@ -14,8 +14,11 @@ from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_queries
 from micro_projects.community.people.requests.actions import VISITOR
+from micro_projects.community.people.requests.join_models import JoinApplication
+from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
 from micro_projects.community.people.sign_in import resident_views
+from micro_projects.extensions import db
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
@@ -24,6 +27,11 @@ from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
 bp.add_app_template_global(join_queries.joins_by_link)
+
+
+@bp.app_template_global("came_by_link")
+def _came_by_link(person_request: PersonRequest) -> bool:
+    return db.session.get(JoinApplication, person_request.id) is not None
 
 
 @bp.before_app_request
