@@ -5,6 +5,7 @@ The attempts are early, in the wrong role or community, despite an objection, or
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -312,7 +313,9 @@ def check_payment_gates(stage: Stage, work: executing.Work) -> None:
             "giving-from_on": f"{stage.clock.at:%Y-%m-%d}",
         },
     )
-    stage.by("officer").submit("/appointments", "/appointments")
+    page = stage.by("officer").get("/appointments")  # conflicting roles are not ticked in advance
+    (appointment_id,) = re.findall(r'name="appointment" value="(\d+)"', page.html)
+    stage.by("officer").send(page, "/appointments", appointment=appointment_id)
     stage.by("worker2").submit(path, "/verify")
     assert_page_contains(submit_expecting_refusal(stage, "worker2", path, f"{path}/release"), "须由他人办理")
     page = stage.by("finance").submit(path, "/release")
