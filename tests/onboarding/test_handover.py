@@ -3,12 +3,14 @@
 import io
 import re
 from datetime import timedelta
+from urllib.parse import parse_qsl
 
 import pytest
 from flask import request, request_started
 from onboarding.first_vote import Town, _make_photo_upload
 from sqlalchemy import select
 
+from builders.joining import apply
 from builders.sole_community import (
     HOLDERS,
     PASSWORD,
@@ -249,10 +251,8 @@ def test_outgoing_council_finishes_its_minutes_first(council, clock):
 
 
 def ask_for_password(app):
-    page = open_browser(app).submit("/join", name="陈一", household="3栋201", adult="y")
-    return re.search(r'big-code" translate="no">([^<]+)', page.text)[1], re.search(
-        r">(\d{6})</strong>", page.text
-    )[1]
+    browser, line = apply(app, "陈一", "3栋201")
+    return dict(parse_qsl(browser.client.cookies.get("applied").strip('"')))["code"], line[-6:]
 
 
 def test_two_colleagues_restore_the_administrator_and_one_cannot(council, app):
@@ -262,9 +262,12 @@ def test_two_colleagues_restore_the_administrator_and_one_cannot(council, app):
     (copy,) = worker.get("/recoveries").form("/recoveries").values["request"]
     worker.submit("/recoveries", check_number=copied_number)
     assert council.post("worker", "/recoveries", request=copy, check_number=copied_number).status_code == 403
-    assert council.post("worker", f"/c/{PLACE}/requests/{copy}/confirm").status_code == 403
+    alone = {"person": council.find_person("陈一").id, "number": copied_number}
+    assert council.post("worker", f"/c/{PLACE}/requests/{copy}/confirm", **alone).status_code == 403
     assert council.post("finance", "/recoveries", request=copy, check_number=number).status_code == 422
-    assert "社区正在核对" in open_browser(app).submit("/activate", code=copied_code).text
+    followed = open_browser(app).submit("/activate", code=copied_code).text
+    assert "社区正在核对" in followed
+    assert "管理员" not in followed
     treasurer.submit("/recoveries", choice="reject")
 
     (step,) = council.list_steps("people")

@@ -26,7 +26,7 @@ from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
 from micro_projects.community.people.requests.applicant_views import find_open_activation, start_activation
 from micro_projects.community.people.requests.join_queries import joins_by_link
-from micro_projects.community.people.requests.register_views import count_attempt, store_tracking_code
+from micro_projects.community.people.requests.register_views import count_attempt
 from micro_projects.community.people.requests.rules import TOO_MANY
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.places import queries as place_queries
@@ -213,8 +213,6 @@ def _apply(visit: _Visit, at: datetime) -> str:
             at,
             recovery=form.recovery.data,
         )
-    if application is None:
-        return store_tracking_code(code)
     if intent is not None:
         require_unchanged(intent.version)
         words = {field.name: field.data for field in intent.form if field.name != "csrf_token"}

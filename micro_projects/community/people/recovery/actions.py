@@ -9,6 +9,8 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.recovery import queries, rules
 from micro_projects.community.people.requests import actions as request_actions
+from micro_projects.community.people.requests.join_actions import carry_out_pending
+from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.rules import DECIDED
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -18,7 +20,8 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 VOUCHED = N_("%(name)s已核实您的管理员密码重设申请。如非您本人申请，请立即驳回并更改密码。")
-NOT_THE_OWNER = N_("未能核实是管理员本人申请。")
+NOT_THE_OWNER = N_("未能核实是本人申请。")
+"""The applicant reads it, so it does not say whose account they named."""
 
 
 def vouch_for_request(by: Actor, token: str, check_number: str, now: datetime) -> bool:
@@ -42,7 +45,13 @@ def vouch_for_request(by: Actor, token: str, check_number: str, now: datetime) -
     activation_actions.store_codes(
         by, request.place_id, {request.administrator_id: request.mac}, now, life=rules.CODE_LIFE
     )
+    wrapped = require_found(request.wrapped, DECIDED)
     request_actions.record_outcome(by, request, "confirmed", None, now)
+    if application := db.session.get(JoinApplication, request.id):
+        application.person_id = request.administrator_id
+        application.entered_by = by.id
+        application.way = "recovered"
+        carry_out_pending(application, wrapped, now)
     return True
 
 

@@ -36,17 +36,12 @@ _RECOVERED = N_(
 
 def apply_to_join(
     by: Actor, place: Place, details: Details, code: str, now: datetime, *, recovery: bool = False
-) -> JoinApplication | None:
-    """File an application under the tracking `code`, once. Its outcome does not depend on who is on the roll.
-
-    Returns None if it asks for an administrator's account, which two colleagues must vouch for.
-    """
+) -> JoinApplication:
+    """File an application under the tracking `code`, once. Its outcome does not depend on who is on the roll."""
     permit(by, "people.ask_counter", place.id, place.path)
     typed = {"name": details.name, "household": details.household, "recovery": "yes" if recovery else ""}
     request_actions.file_request(by, place, "register", typed, now, code)
     request = require_found(request_queries.by_mac(activation_queries.mac(code)), rules.NO_REQUEST)
-    if request.administrator_id:
-        return None
     application = db.session.get(JoinApplication, request.id)
     if application is None:
         application = JoinApplication(
@@ -173,8 +168,13 @@ def _admit(
     audit_trail.write_audit_entry(
         by, "people.admit", None, now, on_behalf_of=person_id, place=place.id, way=application.way
     )
+    carry_out_pending(application, wrapped, now)
+
+
+def carry_out_pending(application: JoinApplication, wrapped: bytes, now: datetime) -> None:
+    """Do what a confirmed applicant came to do. `wrapped` is the key that their request had until its decision."""
     for pending in join_queries.list_pending_actions(application.id):
-        resident = require_found(queries.actor(person_id, now), rules.NO_REQUEST)
+        resident = require_found(queries.actor(application.person_id or 0, now), rules.NO_REQUEST)
         if people_hookspecs.carry_out_intent(resident, pending, _read_words(wrapped, pending), now):
             pending.done_at = now
         pending.sealed = None
