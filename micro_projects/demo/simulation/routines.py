@@ -60,7 +60,7 @@ _ANSWERS: dict[str, Answers] = {
     "project.rectify": {"photo|alt": ANYTHING},
     "project.request_acceptance": {"(before|after)(_alt)?": ANYTHING},
     "proposal.conditions": _CONDITIONS,
-    "role.confirm": {"choice": "confirm"},
+    "role.confirm": {"choice": "confirm", "appointment": ANYTHING},
     "seat.count": {"entitled|took_part|votes-1": "12"},
     "session.convene": {"venue": VENUE},
     "session.decide_in_office": {"choice": ANYTHING},
