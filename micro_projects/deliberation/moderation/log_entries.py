@@ -27,6 +27,9 @@ HIDDEN_IN_RECORD = {
     "unlawful": N_("%(code)s的内容因违反法律法规被隐藏；写的人可以在%(until)s前申诉。"),
 }
 SUSPENDED = N_("%(code)s有一项内容被先行隐藏，由另一个人在%(until)s前复核。")
+_SUSPENDED_BY_CONCERNED = N_(
+    "%(code)s的一项监督记录涉及所有可以处理的人，由被涉及的任职人员先行隐藏；作者可以略去不当语句后重新公开。"
+)
 RELEASED = N_("%(code)s先行隐藏的内容经复核恢复显示。")
 ABRIDGED = N_("%(code)s的一项监督记录无人可以复核，由作者略去部分内容后公开。")
 HOLD_OVERDUE = N_("一项等待审核的内容应在%(until)s前决定是否公开，逾期没有处理。")
@@ -59,7 +62,9 @@ def hidden(review: ModerationReview, ground: str, reason: str, office: str, now:
     _disclose_review("conduct.hidden", message, review, facts, now)
 
 
-def disclose_interim_hiding(review: ModerationReview, hiding: InterimHiding) -> None:
+def disclose_interim_hiding(
+    review: ModerationReview, hiding: InterimHiding, *, is_concerned: bool = False
+) -> None:
     """Publish that a post was hidden pending review, on which ground, and who reviews it by when."""
     facts = {
         "ground": hiding.ground,
@@ -68,7 +73,10 @@ def disclose_interim_hiding(review: ModerationReview, hiding: InterimHiding) -> 
         "held_by": review.office,
         "until": review.due_at.isoformat(),
     }
-    message = build_message(SUSPENDED, code=_get_record_code(review), until=review.due_at)
+    if is_concerned:
+        message = build_message(_SUSPENDED_BY_CONCERNED, code=_get_record_code(review))
+    else:
+        message = build_message(SUSPENDED, code=_get_record_code(review), until=review.due_at)
     _disclose_review("conduct.suspended", message, review, facts, hiding.at)
 
 

@@ -2,7 +2,7 @@
 
 A review goes to the first role in `rules.CHAIN` that has a holder with no conflict of interest. Nobody decides on a
 contribution that they wrote, reported or are named in, and nobody decides twice in one review. Oversight that concerns
-every office goes to a council member, or else back to its author.
+every office goes to a council member, or else back to its author; only then may an office concerned hide it.
 """
 
 from __future__ import annotations
@@ -175,7 +175,8 @@ def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: d
     audit_trail.apply_transition(review, MACHINE, "suspend", by=by, at=now, ground=ground)
     _mask_post(review, now)
     notifications.notify([review.author_id], notifications.SUSPENDED, review, now)
-    log_entries.disclose_interim_hiding(review, hiding)
+    is_concerned = by.id in review_queries.find_deciders(key, content, (), now).concerned
+    log_entries.disclose_interim_hiding(review, hiding, is_concerned=is_concerned)
     signed_copies.request_redaction(by, review.token, ground, now)
     return review
 
@@ -183,16 +184,21 @@ def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: d
 def find_hiding_bar(
     by: Actor, key: rules.PostKey, content: rules.ContributionText, now: datetime
 ) -> Refusal | None:
-    """Return why `by` may not hide a post, or None. A member may only where no office is impartial."""
+    """Return why `by` may not hide a post, or None. A member may only where no office is impartial.
+
+    An office concerned may only where nobody is impartial, and never against an impartial decision.
+    """
     roles = by.roles_in(content.path)
     if roles.isdisjoint(rules.REVIEWERS):
         return NOT_ALLOWED
     deciders = review_queries.find_deciders(key, content, (), now)
+    review = review_queries.find_latest_review(*key)
     if by.id in deciders.concerned:
-        return rules.OWN_OVERSIGHT
+        was_upheld = review is not None and review.state in ("kept", *rules.SHOWN_AGAIN)
+        is_barred = was_upheld or roles.isdisjoint(rules.CHAIN) or deciders.has_impartial_holder()
+        return rules.OWN_OVERSIGHT if is_barred else None
     if not roles.isdisjoint(rules.CHAIN) or deciders.office() == rules.MEMBER:
         return None
-    review = review_queries.find_latest_review(*key)
     return None if review and review.state == "open" and may_decide(by, review, now) else NOT_ALLOWED
 
 
@@ -368,8 +374,11 @@ def abridge(by: Actor, review: ModerationReview, passages: str, now: datetime) -
         require(is_quoted, rules.NO_PASSAGE, line=number, least=DISTINCT_LENGTH)
     hiding = review_queries.decisions(review.id).get(False) or review_queries.find_interim_hiding(review.id)
     ground = (hiding or review_queries.reports(review.id)[0]).ground
+    concerned_ids = review_queries.load_deciders(review, now).concerned
     audit_trail.apply_transition(review, MACHINE, "abridge", by=by, at=now)
     signed_copies.withdraw_requests(by, review.token, now)
+    if hiding and hiding.by_id in concerned_ids:  # their redaction would otherwise bury the rest as well
+        signed_copies.appeal_redactions(by, review.token, now, concerned_ids=concerned_ids)
     mask_actions.narrow(review.token, lines)
     notifications.notify(review_queries.reporters(review.id), notifications.HID, review, now)
     log_entries.disclose_abridgement(review, now)
@@ -381,7 +390,8 @@ def may_abridge(by: Actor, review: ModerationReview, now: datetime) -> bool:
     return (
         by.person_id == review.author_id
         and review.state in rules.WAITING
-        and review_queries.load_deciders(review, now).resolve_role(review.office) == rules.AUTHOR
+        and rules.AUTHOR
+        in (review.office, review_queries.load_deciders(review, now).resolve_role(review.office))
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from sqlalchemy import select
@@ -210,12 +210,24 @@ class Deciders:
     """Those whose own office or work the post oversees."""
     is_oversight: bool = False
 
+    is_unreviewed: bool = False
+    """Whether the post is hidden and nobody has reviewed that."""
+
+    def has_impartial_holder(self) -> bool:
+        """Return whether any office holder or member, other than its author, is not concerned by oversight."""
+        return bool(frozenset().union(*self.holders.values()) - self.concerned - self.holders[rules.AUTHOR])
+
     def find_eligible(self, role: str) -> frozenset[int]:
         """Return who may decide in a role."""
         return self.holders[role] if role == rules.AUTHOR else self.holders[role] - self.apart
 
     def resolve_role(self, assigned: str) -> str:
-        """Return who decides now. Oversight moves on if the assigned office has become concerned or vacant."""
+        """Return who decides now. Oversight moves on if the assigned office has become concerned or vacant.
+
+        A hiding that nobody could review goes to the first impartial person who takes office.
+        """
+        if assigned == rules.AUTHOR and self.is_unreviewed:
+            return self.office()
         return self.office(assigned) if self.is_oversight and not self.find_eligible(assigned) else assigned
 
     def office(self, after: str = "") -> str:
@@ -283,7 +295,8 @@ def load_deciders(review: ModerationReview, now: datetime) -> Deciders:
     ]
     involved_ids = [*reporters(review.id), *(row.by_id for row in earlier if row)]
     content = with_earlier_texts(review, get_contribution_text(review.kind, review.said_id))
-    return find_deciders(rules.PostKey(review.kind, review.said_id), content, involved_ids, now)
+    found = find_deciders(rules.PostKey(review.kind, review.said_id), content, involved_ids, now)
+    return replace(found, is_unreviewed=review.state == "suspended")
 
 
 def still_disclosed(review: ModerationReview, ground: str, words: str) -> list[log_queries.QuotingPart]:

@@ -158,6 +158,7 @@ def hide(token: str) -> ResponseReturnValue:
             is_proposal=key.kind == "proposal",
             series_size=len(post_queries.load_series(*key)),
             report_url=url_for("conduct.report", token=token) if bar else "",
+            is_concerned=actor.id in review_queries.find_deciders(key, content, (), now()).concerned,
             decides=review and review_actions.is_second_person(actor, review, now()),
             extra=format_refusal_lines(refused),
         )
@@ -237,6 +238,9 @@ def _render_review_page(
         post_token=key.token,
         is_public=holds_office and post_queries.is_public(key),
         interim=interim,
+        is_hider_concerned=interim is not None
+        and review.state == "suspended"
+        and interim.by_id in review_queries.load_deciders(review, at).concerned,
         hid_it=interim is not None and actor is not None and interim.by_id == actor.id,
         redactions=redaction_queries.list_in_force(review.token) if was_shown_again else [],
         is_redaction_requested=is_masked and bool(redaction_queries.list_requested(review.token)),

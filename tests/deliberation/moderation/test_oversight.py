@@ -9,8 +9,12 @@ from sqlalchemy import select
 from builders.corrections import CorrectionForms
 from builders.oversight import SupervisionScenario
 from builders.visitors import Visits
+from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.queries import holders
+from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.moderation.rules import CHAIN
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -135,3 +139,53 @@ def test_a_court_ordered_redaction_outlasts_the_hiding_until_its_own_appeal(work
     assert "不得驳回" in pages.presses("officer2", redaction, "/decide", 403, upheld="no").text
     pages.presses("officer2", redaction, "/decide", upheld="yes")
     assert FACT in pages.sees("", page)
+
+
+def raise_finding_about_everybody(works, sparing=None):
+    members = [row for row in holders(works.project.path, works.now, ("council_member",)) if row != sparing]
+    naming = f"居务监督委员会和{'、'.join(row.name for row in members)}都知情。"
+    return raise_finding(works, others=("moderator", "district"), naming=naming)
+
+
+def test_an_office_concerned_hides_openly_when_nobody_is_impartial_and_cannot_bury_it(works, pages):
+    page, post = raise_finding_about_everybody(works)
+    entry = next(row for row in log_queries.entries_of(works.project.ref) if row.kind == "finding.raised")
+    pages.sends("council03", f"{post}/hide", 403, **HIDE)
+    assert "这项监督记录涉及您，但" in pages.sees("officer", f"{post}/hide")
+    review = pages.sends("officer", f"{post}/hide", **HIDE)
+    assert INSULT not in pages.sees("", page)
+    assert "由被涉及的任职人员先行隐藏" in pages.sees("", f"/disclosures/QH/{find_hiding_entry().index}")
+    assert "作出隐藏的人员是这项监督记录涉及的人" in pages.sees("", review)
+    pages.sends("district", f"{review}/decide", 403, outcome="hide", **HIDE)
+    pages.presses("district", f"/redactions/QH-{entry.index}-R1", "/confirm")
+    assert review in pages.opens("auditor", "/desk").html
+    pages.presses("auditor", review, "/abridge", passages=INSULT)
+    assert f"{FACT}，（已隐藏）。" in pages.sees("", page)
+    assert db.session.scalars(select(Redaction.state)).all() == ["restored"]
+    assert "/redactions/copies/" in pages.opens("officer", "/desk").html  # for the passage alone
+    pages.sends("officer", f"{post}/hide", 403, **HIDE)
+    assert findings() == []
+
+
+def find_hiding_entry():
+    return db.session.scalars(select(LogEntry).filter_by(kind="conduct.suspended")).one()
+
+
+def test_one_impartial_member_bars_the_offices_concerned(works, pages):
+    members = holders(works.project.path, works.now, ("council_member",))
+    office_ids = {row.person_id for row in holders(works.project.path, works.now, CHAIN)}
+    spared = next(row for row in members if row.person_id not in office_ids)
+    _page, post = raise_finding_about_everybody(works, sparing=spared)
+    assert "不能由您隐藏" in pages.sends("officer", f"{post}/hide", 403, **HIDE)
+
+
+def test_an_impartial_newcomer_reviews_a_hiding_by_an_office_concerned(works, pages):
+    page, post = raise_finding_about_everybody(works)
+    review = pages.sends("officer", f"{post}/hide", **HIDE)
+    with begin_write() as now:
+        newcomer = works.as_("resident01")
+        place = place_queries.place("FT-LH")
+        add_role_holding(works.as_("admin"), place.id, newcomer.id, "council_member", now.date(), None, now)
+    assert review in pages.opens("resident01", "/desk").html
+    pages.presses("resident01", review, "/decide", outcome="keep", reason="属于监督意见。")
+    assert INSULT in pages.sees("", page)
