@@ -337,6 +337,7 @@ def status(place: str, as_json: bool) -> None:
 @click.option("--opening", metavar="YUAN", help="A bank statement's opening balance, if the file has none.")
 @click.option("--closing", metavar="YUAN", help="A bank statement's closing balance, if the file has none.")
 @click.option("--account", default="", metavar="NUMBER", help="The account a bank statement must belong to.")
+@click.option("--without-ids", is_flag=True, help="Read a roll as a community that uses no ID numbers does.")
 @add_import_flags
 def read_file(
     kind: str,
@@ -346,6 +347,7 @@ def read_file(
     closing: str | None,
     account: str,
     columns: tuple[str, ...] = (),
+    without_ids: bool = False,
 ) -> None:
     """Preview an import file or an invoice without storing it; exit 1 if it has errors."""
     if kind == "invoice":
@@ -365,9 +367,8 @@ def read_file(
     except Refused as error:
         raise click.UsageError("--opening and --closing are amounts like 12000.50") from error
     choices = parse_flags(TABLES.get(kind, Table(())), columns)
-    result = validate_file(
-        kind, file.read(LARGEST + 1), ValidationOptions(opening_balance, closing_balance, account, choices)
-    )
+    options = ValidationOptions(opening_balance, closing_balance, account, choices, without_ids)
+    result = validate_file(kind, file.read(LARGEST + 1), options)
     if as_json:
         click.echo(result.as_json())
     else:

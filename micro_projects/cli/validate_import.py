@@ -12,7 +12,7 @@ from typing import Any
 from micro_projects.community.people import staff_import
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME
-from micro_projects.community.people.roll.file_parser import read_table
+from micro_projects.community.people.roll.file_parser import read_list, read_table
 from micro_projects.community.places import calendar_file, map_rules
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.rules import quantity
@@ -53,6 +53,8 @@ class ValidationOptions:
     closing: Money | None = None
     account: str = ""
     choices: Choices = field(default_factory=Choices)
+    without_ids: bool = False
+    """Whether a roll is for a community that uses no ID numbers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,10 +141,11 @@ def _key_rows_by_heading(parsed: ParsedTable, table: Table) -> list[dict[str, An
 
 def _validate_roll(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a resident roll file without importing it; return its rows (minors left out), notes and errors."""
-    parsed = read_table(read_workbook(data), options.choices)
+    choices = options.choices
+    parsed = read_list(data, choices) if options.without_ids else read_table(read_workbook(data), choices)
     grids = {row.cells.get("grid", ""): 1 for row in parsed.rows}
     lines, faults = roll_rules.read(parsed.rows, grids, datetime.now(ZONE).date())
-    faults += roll_rules.without_number(lines)
+    faults += [] if options.without_ids else roll_rules.without_number(lines)
     minor_lines = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
     labels = {"female": "女", "male": "男", **{band: label for label, band in _AGE_BANDS.items()}}
     rows = [

@@ -55,7 +55,7 @@ class ImportedLine:
     @property
     def key(self) -> bytes:
         """What identifies the line within its file: the hash of its ID number, or else its row."""
-        return self.number or b"row %d" % self.line.line
+        return self.number or f"row {self.line.label}".encode()
 
 
 @dataclass(frozen=True, slots=True)

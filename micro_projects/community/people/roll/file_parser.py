@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from micro_projects import tables
-from micro_projects.community.people.roll import household_rules, rules
+from micro_projects.community.people.roll import household_rules, rules, typed_list
 from micro_projects.community.people.roll.file_columns import DOORS, HOME, ROLL, WITH_HOME, relax_id_column
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as place_queries
@@ -18,16 +18,18 @@ from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.cell_types import compact
 from micro_projects.tables.columns import normalize_heading
-from micro_projects.tables.delimited import MARKS
+from micro_projects.tables.delimited import MARKS, decoded
 from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
+from micro_projects.tables.workbook import remove_code_fences
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
 from micro_projects.web.import_feedback import fault as fault_said
+from micro_projects.web.import_questions import ColumnQuestions
 
 SAMPLE = ROLL.sample
 SAME_AS = "same_as"
-"""The key in `Choices.meanings` of staff's answers about namesakes, by row number."""
+"""The key in `Choices.meanings` of staff's answers about namesakes, by `RollLine.label`."""
 _LIST_NUMBER = re.compile(r"^[^\S\n]*(?:[0-9]{1,4}[.．、)）](?![0-9])[^\S\n]*)?", re.MULTILINE)  # zh only
 _GAP_IN_FLAT = re.compile(r"([0-9A-Z](?:号楼|[栋幢座]|单元))[^\S\n]+(?=[0-9]{1,4}(?![0-9]))")  # zh only
 BESIDE = N_(
@@ -57,8 +59,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
 
     Raises `Refused` if it is unreadable.
     """
-    book = tables.read_workbook(data if place.needs_id_number else _split_typed_list(data))
-    table = read_table(book, told, needs_id_number=place.needs_id_number)
+    table = read_table(tables.read_workbook(data), told) if place.needs_id_number else read_list(data, told)
     community_grids = place_queries.grids(place.id)
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
@@ -82,8 +83,24 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     ]
     adults = [line for line in lines if line.line not in children]
     if answers := tables.Choices.of(told).meanings.get(SAME_AS):
-        adults = [replace(line, same_as=answers.get(str(line.line), "")) for line in adults]
-    return ParsedRoll(adults, faults, sorted(children), build_preview(table, get_table(place), told, faults))
+        adults = [replace(line, same_as=answers.get(line.label, "")) for line in adults]
+    preview = build_preview(table, get_table(place), told, faults)
+    if (
+        not table.layouts
+    ):  # a typed list has no columns to ask about, but its answers must reach the next page
+        preview = replace(preview, asked=ColumnQuestions([], [], tables.Choices.of(told), [], []))
+    return ParsedRoll(adults, faults, sorted(children), preview)
+
+
+def read_list(data: bytes, told: Mapping[str, str] | None) -> tables.ParsedTable:
+    """Read a roll that needs no ID numbers: a table, or text with one household a line."""
+    choices = tables.Choices.of(told)
+    book = tables.read_workbook(_split_typed_list(data))
+    is_table = (
+        not book.text or choices.columns or any((*choices.heading_rows.values(), *choices.skipped.values()))
+    )
+    typed = None if is_table else typed_list.read_typed_list(remove_code_fences(decoded(data)))
+    return typed or read_table(book, told, needs_id_number=False)
 
 
 def get_table(place: Place) -> tables.Table:
@@ -92,7 +109,7 @@ def get_table(place: Place) -> tables.Table:
 
 
 def _split_typed_list(data: bytes) -> bytes:
-    """Turn a list typed with spaces, and perhaps numbered as in a chat, into a table; return other files unchanged."""
+    """Put tabs between columns that are divided by spaces and perhaps numbered; return other files unchanged."""
     try:
         text = data.decode("utf-8-sig")
     except UnicodeDecodeError:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from micro_projects.community.people.roll.file_columns import HOME
@@ -70,6 +70,13 @@ class RollLine:
     """Whether the household is only a door number, which may recur in other grids."""
     same_as: str = ""
     """Which namesake staff said this is (see `namesake_rules.py`), if they were asked."""
+    position: int = 0
+    """How many people the same line of a typed list names before this one."""
+
+    @property
+    def label(self) -> str:
+        """What tells this person from the others in the file."""
+        return f"{self.line}.{self.position}" if self.position else str(self.line)
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
@@ -84,6 +91,8 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
         elif line.national_id:
             line_by_number[line.national_id] = row.line
         faults += row_faults
+        if lines and lines[-1].line == line.line:
+            line = replace(line, position=lines[-1].position + 1)
         lines.append(line)
     return lines, faults
 

@@ -29,7 +29,7 @@ def worker(app):
 def import_list(worker, text, *answers, **button):
     """Paste and confirm a list, choosing for each doubt the option whose value starts with the answer."""
     page = worker.submit(IMPORT, "/import", pasted=text)
-    doubts = re.findall(r'id="namesake-(\d+)">(.*?)</select>', page.text, re.DOTALL)
+    doubts = re.findall(r'id="namesake-([\d.]+)">(.*?)</select>', page.text, re.DOTALL)
     assert len(doubts) == len(answers)
     if doubts:
         page = worker.submit(
@@ -126,3 +126,18 @@ def test_mistyped_detail_selects_no_namesake(app, worker):
         assert directory.find_typed(place, "黄三 13800000012") is None
         assert directory.find_person(place, "林二", phone="13800000012") is None
         assert directory.find_typed(place, "林二 六号楼302").id == resident.id
+
+
+def test_each_person_on_a_shared_line_is_listed_and_asked_about_separately(app, worker):
+    import_list(worker, "#接龙\n1. 刘芳，6栋302\n2. 6栋302\t张明")
+    import_list(worker, "刘芳、张明、郑兰 6-1-302", "entry", "new")
+    assert sorted(list_roll(app)) == ["刘芳 6-1-302", "张明 6-1-302", "张明 6栋302", "郑兰 6-1-302"]
+
+
+def test_unreadable_line_is_quoted_and_the_list_stays_in_the_form(worker):
+    text = "孙丽 5栋101\n\n赵德福 已搬走"
+    form = worker.get(IMPORT).form("/import")
+    response = worker.client.post(form.action, data={**form.values, "pasted": text})
+    assert response.status_code == 422
+    assert "第 3 行：“赵德福 已搬走”" in response.text
+    assert text in response.text
