@@ -199,9 +199,8 @@ def _summarize_call(code: str, now: datetime) -> ShareContent:
         cycle, {name: (phase.starts_at, phase.ends_at) for name, phase in phases.items()}
     )
     _sessions, rounds = portal_queries.meetings(place.path, now, [cycle.id])
-    current = progress(
-        place, year, portal_queries.notices([cycle.id], place.path, now), rounds, now, dated=False
-    )
+    notices = portal_queries.notices([cycle.id], place.path, now)
+    current = progress(place, year, notices, rounds, now, dated=False)
     is_running = current.standing.why == "proposing"
     content = _build_share_content(
         _("%(cycle)s征集提案", cycle=cycle.label),
@@ -210,8 +209,18 @@ def _summarize_call(code: str, now: datetime) -> ShareContent:
         url_for("proposals.new" if is_running else "front.cycle", **cycle.url_args),
         cycle.state_since,
     )
-    starts_at, ends_at = year.phases["proposing"]
-    period = _("征集时间：%(start)s至%(end)s", start=short_day(starts_at), end=last_minute(ends_at))
+    planned_start, ends_at = year.phases["proposing"]
+    # The notice of the rules comes first. If it outlasts the planned start, the whole period may still be moved.
+    notice_ends = [
+        shown.notice.gate_confirmed_at or shown.notice.ends_at or shown.notice.posted_at
+        for shown in notices
+        if shown.notice.kind == "C1" and shown.notice.cycle_id == cycle.id
+    ]
+    starts_at = max([planned_start, *notice_ends])
+    if starts_at > planned_start and (starts_at > now or starts_at >= (ends_at or now)):
+        period = _("征集时间待规则公示结束后确定。")
+    else:
+        period = _("征集时间：%(start)s至%(end)s", start=short_day(starts_at), end=last_minute(ends_at))
     return content._replace(projects=((_("全年资金"), format_yuan(Money(cycle.pack.pool))),), deadline=period)
 
 
