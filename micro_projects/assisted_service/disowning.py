@@ -13,6 +13,7 @@ from sqlalchemy import select
 from micro_projects.assisted_service.intents import try_action
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.requests.join_queries import find_last_recovery
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
@@ -24,6 +25,9 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal, Second
+from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.voting.rounds import rules as round_rules
+from micro_projects.voting.rounds.pages import title_of
 from micro_projects.web.access import permit
 
 MOST_SHOWN = 100
@@ -64,6 +68,38 @@ def list_own_actions(person_id: int) -> Sequence[OwnAction]:
     ]
 
 
+class OwnBallot(NamedTuple):
+    """A round in which the account has a ballot. Nobody can take it out; only a later one replaces it."""
+
+    code: str
+    title: str
+    is_open: bool
+    is_replaceable: bool
+    """Whether the resident can vote again on this phone."""
+    is_replaced: bool
+    """Whether the account has voted again since its recovery."""
+
+
+def list_own_ballots(person_id: int, own_actions: Sequence[OwnAction], now: datetime) -> list[OwnBallot]:
+    """Return the rounds in which the account voted before its recovery, or now has a ballot by another channel."""
+    rolls = people_hookspecs.list_frozen_roll_entries.emit(person_id)
+    codes = [code for entries in rolls for code, (*_, has_voted) in entries.items() if has_voted]
+    codes += [row.subject.code for row in own_actions if row.entry.act == "ballot.cast"]
+    recovered_at = find_last_recovery(person_id) or now
+    later_casts = select(AuditEntry.about_id).where(
+        AuditEntry.person_id == person_id, AuditEntry.act == "ballot.cast", AuditEntry.at >= recovered_at
+    )
+    replaced_ids = set(db.session.scalars(later_casts))
+    ballots = []
+    for code in dict.fromkeys(codes):
+        round_ = round_queries.round_or_404(code)
+        channel = round_queries.get_voter_status(round_.id, person_id).channel
+        is_open = round_.state == "open" and now < round_.closes_at
+        is_replaceable = is_open and round_rules.barred(round_.channels, "web", channel) is None
+        ballots.append(OwnBallot(code, title_of(round_), is_open, is_replaceable, round_.id in replaced_ids))
+    return ballots
+
+
 def disown_action(by: Actor, entry_id: int, now: datetime) -> bool:
     """Record that an action was not the resident's, and return whether it could also be undone.
 
@@ -80,7 +116,7 @@ def disown_action(by: Actor, entry_id: int, now: datetime) -> bool:
 
 
 def _undo(by: Actor, entry: AuditEntry, proposal: Proposal, now: datetime) -> bool:
-    if entry.act == "proposal.support":
+    if entry.act in ("proposal.support", "proposal.revise_second"):
         return try_action(partial(_uncount_support, by, _find_successor(proposal), now))
     if entry.act in ("proposal.submit", "proposal.pool"):
         return try_action(partial(proposal_actions.withdraw, by, proposal, now))

@@ -8,14 +8,13 @@ from werkzeug.wrappers import Response
 
 from micro_projects.assisted_service import disowning
 from micro_projects.assisted_service.blueprint import bp
-from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 from micro_projects.web.access import allow
-from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -44,13 +43,12 @@ def review_own_actions() -> ResponseReturnValue:
 
     def render_page(refused: Refused | None) -> str:
         own_actions = disowning.list_own_actions(get_actor().id)
-        rolls = people_hookspecs.list_frozen_roll_entries.emit(get_actor().id)
         return render_template(
             "assisted_service/own_actions.html",
             own_actions=own_actions,
             titles=proposal_queries.titles([row.subject.code for row in own_actions]),
             labels=WORDS,
-            voted_rounds=[code for entries in rolls for code, (*_, voted) in entries.items() if voted],
+            ballots=disowning.list_own_ballots(get_actor().id, own_actions, now()),
             next_page=next_page,
             extra=format_refusal_lines(refused),
         )
@@ -60,6 +58,8 @@ def review_own_actions() -> ResponseReturnValue:
         lambda at: disowning.disown_action(get_actor(), entry_id, at),
         render_page,
         lambda is_undone: url_for(
-            "counter.review_own_actions", next=next_page, done="undone" if is_undone else "recorded"
+            "counter.review_own_actions",
+            next=next_page,
+            done="undone" if is_undone else "ballot" if "ballot" in request.form else "recorded",
         ),
     )

@@ -41,7 +41,7 @@ def test_resident_disowns_a_second_and_can_give_it_after_all(works):
     assert "1人由工作人员代为登记" in visits.sees("", url)
     assert "工作人员已代您附议" in visits.sees(RESIDENT, "/letters")
     visits.sends("resident31", f"{url}/second/revise", 409)
-    assert "1人表示未委托" in visits.presses(RESIDENT, url, "/revise").text
+    assert "1人声明附议并非本人意愿" in visits.presses(RESIDENT, url, "/revise").text
     counter.refresh_session()
     assert (proposal.seconds, findings()) == (0, [])
     assert "您已经附议过" in visits.presses(RESIDENT, url, "/revise").text

@@ -34,9 +34,7 @@ def sign_in() -> ResponseReturnValue:
 def _render_sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
-    return render_template(
-        "community/people/sign_in.html", form=form, has_sso=has_sso, has_new_role=sessions.was_ended_by_role()
-    )
+    return render_template("community/people/sign_in.html", form=form, has_sso=has_sso)
 
 
 @bp.post("/sign-in")

@@ -312,7 +312,7 @@ class ProposalPage(NamedTuple):
         return [name for _, name in others]
 
     def find_assisted_second(self, person_id: int) -> Second | None:
-        """Return the viewer's second, if a worker entered it."""
+        """Return the viewer's second, if a worker entered it or they disowned it."""
         has_any = self.assisted_seconds or self.disowned_seconds
         return seconding_queries.find_assisted_second(self.proposal.id, person_id) if has_any else None
 

@@ -59,19 +59,18 @@ def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
 
 
 def find_assisted_second(proposal_id: int, person_id: int) -> Second | None:
-    """Return the second that a worker entered in a resident's name, even if they disowned it."""
+    """Return the second that a worker entered in a resident's name, or any that they disowned."""
     query = select(Second).join(RollEntry, RollEntry.id == Second.entry_id)
-    return db.session.scalar(
-        query.where(Second.proposal_id == proposal_id, RollEntry.person_id == person_id, Second.by_staff)
-    )
+    query = query.where(Second.proposal_id == proposal_id, RollEntry.person_id == person_id)
+    return db.session.scalar(query.where(Second.by_staff | Second.disowned_at.is_not(None)))
 
 
 def select_assisted_count(*, disowned: bool) -> ScalarSelect[int]:
-    """Build the count of a `Proposal`'s seconds that workers entered, and that were or were not disowned."""
-    matches = Second.disowned_at.is_not(None) if disowned else Second.disowned_at.is_(None)
+    """Build the count of a `Proposal`'s disowned seconds, or else of the standing ones that workers entered."""
+    matches = Second.disowned_at.is_not(None) if disowned else Second.by_staff & Second.disowned_at.is_(None)
     return (
         select(func.count())
-        .where(Second.proposal_id == Proposal.id, Second.by_staff, matches)
+        .where(Second.proposal_id == Proposal.id, matches)
         .correlate(Proposal)
         .scalar_subquery()
     )

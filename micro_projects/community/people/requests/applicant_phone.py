@@ -1,18 +1,22 @@
-"""The cookie by which an applicant's phone keeps its application, so that the applicant keeps no code."""
+"""The cookie by which an applicant's phone keeps its applications, so that the applicant keeps no code."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
-from urllib.parse import parse_qsl, urlencode
+from urllib.parse import parse_qs, urlencode
 
 from flask import Response, after_this_request, current_app, request
 
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests.join_models import JoinApplication
+from micro_projects.community.people.requests.queries import decrypt_form_data
 from micro_projects.web import remembered_phone
 from micro_projects.web.security import same_site
 
 _COOKIE = "applied"
+_MOST_HELD = 8
+"""Applications on one phone, which a household may share."""
 
 
 class HeldApplication(NamedTuple):
@@ -24,15 +28,50 @@ class HeldApplication(NamedTuple):
     policy: str
     """The version of the privacy notice that the form showed."""
 
+    @property
+    def waits(self) -> bool:
+        """Whether it is still undecided."""
+        return self.application.request.decided_at is None
+
+    @property
+    def token(self) -> str:
+        """The value of the argument `applicant` that picks it among this phone's applications."""
+        return self.application.request.token
+
+    @property
+    def name(self) -> str:
+        """The applicant's name as they typed it; after the decision only its masked form is left."""
+        return decrypt_form_data(self.application.request).get("name") or self.application.masked_name
+
 
 def hold_application(code: str, next_page: str, policy: str) -> None:
-    """Store the cookie with this request's response. A shared browser keeps it only until it is closed."""
+    """Add an application to the cookie. A shared browser keeps only this one, and only until it is closed."""
+    earlier = [] if remembered_phone.is_shared() else list_held()
+    others = [held.code for held in earlier if held.code != code and _is_of_use(held)]
+    _store_codes([code, *others][:_MOST_HELD], next_page, policy)
+
+
+def _is_of_use(held: HeldApplication) -> bool:
+    return held.waits or held.application.request.outcome == "confirmed"
+
+
+def drop_application(dropped: HeldApplication) -> None:
+    """Remove an application from the cookie."""
+    others = [held.code for held in list_held() if held.code != dropped.code and _is_of_use(held)]
+    _store_codes(others, dropped.next_page, dropped.policy)
+
+
+def _store_codes(codes: Sequence[str], next_page: str, policy: str) -> None:
+    """Set the cookie with this request's response, or delete it if there are no codes."""
 
     @after_this_request
     def set_cookie(response: Response) -> Response:
+        if not codes:
+            response.delete_cookie(_COOKIE)
+            return response
         response.set_cookie(
             _COOKIE,
-            urlencode({"code": code, "next": next_page[:300], "policy": policy[:80]}),
+            urlencode({"code": codes, "next": next_page[:300], "policy": policy[:80]}, doseq=True),
             max_age=None if remembered_phone.is_shared() else rules.LAPSES + join_rules.SIGN_IN_WITHIN,
             httponly=True,
             secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
@@ -41,21 +80,23 @@ def hold_application(code: str, next_page: str, policy: str) -> None:
         return response
 
 
-def drop_application() -> None:
-    """Delete the cookie with this request's response."""
-
-    @after_this_request
-    def delete_cookie(response: Response) -> Response:
-        response.delete_cookie(_COOKIE)
-        return response
+def list_held() -> list[HeldApplication]:
+    """Return this phone's applications, decided or not, the last used first. Without the cookie it costs no query."""
+    values = parse_qs(request.cookies.get(_COOKIE, ""))
+    next_page = same_site(values.get("next", [""])[0], "")
+    policy = values.get("policy", [""])[0]
+    return [
+        HeldApplication(application, code, next_page, policy)
+        for code in values.get("code", [])[:_MOST_HELD]
+        if (application := join_queries.find_by_code(code))
+    ]
 
 
 def find_held() -> HeldApplication | None:
-    """Return this phone's application, decided or not. Without the cookie it costs no query."""
-    values = dict(parse_qsl(request.cookies.get(_COOKIE, "")))
-    application = join_queries.find_by_code(values["code"]) if "code" in values else None
-    if application is None:
-        return None
-    return HeldApplication(
-        application, values["code"], same_site(values.get("next"), ""), values.get("policy", "")
-    )
+    """Return the application that the argument `applicant` names, or else the last used, preferring one that waits.
+
+    Any other value of `applicant` stands for somebody who has not applied yet.
+    """
+    if token := request.values.get("applicant"):
+        return next((held for held in list_held() if held.token == token), None)
+    return max(list_held(), key=lambda held: held.waits, default=None)

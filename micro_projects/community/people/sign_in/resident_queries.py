@@ -6,6 +6,7 @@ from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.rules import SET_BY_OTHERS
 from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
 from micro_projects.extensions import db
@@ -15,6 +16,16 @@ def has_no_password(person_id: int) -> bool:
     """Return whether the person's account is in use, but has no password yet."""
     account = db.session.get(Account, person_id)
     return account is not None and account.password_hash == NO_PASSWORD
+
+
+def was_recovered_after(person_id: int, epoch: int) -> bool:
+    """Return whether a recovery by the joining link ended the sign-ins of this session version."""
+    query = select(JoinApplication.id).where(
+        JoinApplication.person_id == person_id,
+        JoinApplication.way == "recovered",
+        JoinApplication.epoch > epoch,
+    )
+    return bool(db.session.scalar(select(query.exists())))
 
 
 def rests_on_phone(person_id: int) -> bool:

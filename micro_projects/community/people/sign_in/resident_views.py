@@ -39,6 +39,7 @@ _CHECKING = frozenset({"people.change_phone", "people.two_step"})
 """Pages that ask for the current password."""
 
 bp.add_app_template_global(remembered_phone.is_shared, "is_shared_browser")
+bp.add_app_template_global(sessions.explain_lost_sign_in)
 
 
 def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "") -> None:

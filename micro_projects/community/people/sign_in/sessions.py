@@ -10,6 +10,7 @@ from flask_login import UserMixin, current_user, login_user
 from micro_projects.community.people import hookspecs, queries
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.sign_in import staff_limits
+from micro_projects.community.people.sign_in.resident_queries import was_recovered_after
 from micro_projects.community.people.sign_in.two_step_rules import OFFICES, WORKING_DAY
 from micro_projects.kernel.actor import Actor
 from micro_projects.web import remembered_phone
@@ -108,10 +109,18 @@ def resume_remembered() -> SignedIn | None:
     return user
 
 
-def was_ended_by_role() -> bool:
-    """Return whether this phone remembers somebody who has since received a role."""
-    person_id = parse_integer(_split_id(remembered_phone.read_remembered_user())[0])
-    return person_id is not None and bool(ties([person_id], now())[person_id].roles)
+def explain_lost_sign_in() -> str:
+    """Return why the resident whom this phone remembers is no longer signed in: "role", "recovered" or "".
+
+    Without that cookie it costs no query.
+    """
+    remembered_id, epoch, _two_steps, until = _split_id(remembered_phone.read_remembered_user())
+    if not remembered_id or _has_expired(until):
+        return ""
+    person_id = int(remembered_id)
+    if ties([person_id], now())[person_id].roles:
+        return "role"
+    return "recovered" if was_recovered_after(person_id, int(epoch)) else ""
 
 
 def enter_session(user: SignedIn) -> None:
