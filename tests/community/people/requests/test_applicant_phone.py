@@ -95,3 +95,7 @@ def test_call_of_a_late_batch_states_no_dates_that_have_passed(app, clock):
     council.wait(40)
     council.people["officer"].submit(f"/c/{PLACE}/2026/open")
     assert "征集时间待规则公示结束后确定" in open_browser(app).get(f"/pass-on/call/{CYCLE}").text
+
+    council.see_through(f"{CYCLE}-C1")
+    council.wait(1)
+    assert "征集时间：4月" in open_browser(app).get(f"/pass-on/call/{CYCLE}").text
