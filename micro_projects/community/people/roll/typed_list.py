@@ -44,7 +44,7 @@ _PHONE = re.compile(
 _LIST_NUMBER = re.compile(r"\(?\d{1,4} ?(?:[、)]|\.(?!\d+(?![\d栋幢座号#-])))")  # zh only
 _BARE_NUMBER = re.compile(r"\d{1,3}(?:[\s,:]+(?=\D|\d+[栋幢座号#-])|-(?=[^\x00-\x7f]))")  # zh only
 _LABEL = re.compile(r"(?:姓名|房号|(?:联系)?电话|手机号?) ?:|(?<!\w)(?:户主|本人|无)(?!\w)")  # zh only
-_SEPARATOR = re.compile(r"[\t,;:|、。/+()~_]|(?<![A-Za-z])[ .-]|[ .-](?![A-Za-z])")  # zh only
+_SEPARATOR = re.compile(r"[\t,;:|、。/+()~_\"]|(?<![A-Za-z])[ .-]|[ .-](?![A-Za-z])")  # zh only
 _SPACED_NAME = re.compile(r"(?<!\w)([^\W\x00-\x7f]) +([^\W\x00-\x7f])(?!\w)")
 _ESTATE = re.compile(r"(?<![\w、])\w{1,10}(?:小区|花园|公寓|大厦|[园苑区村路街巷城府湾])[ -]?$")  # zh only
 _TITLE_WORD = re.compile("接龙|名单|名册|登记|统计|格式|示例|例如|^例|^#")  # zh only
