@@ -3,20 +3,28 @@
 from __future__ import annotations
 
 from collections import Counter
+from datetime import datetime, timedelta
 
 from flask_babel import gettext as _
+from sqlalchemy import select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.assignment import get_place_code
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people.recovery.queries import Recovery, list_recoveries
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.join_queries import find_next_deadlines
 from micro_projects.community.people.requests.rules import LAPSES
+from micro_projects.cycles.models import Cycle
+from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_
+from micro_projects.voting.freezing.queries import find_join_deadline
+from micro_projects.voting.rounds import queries as round_queries
 
 CHECK = N_("%(number)s 位居民待核对身份（开通账号、重设密码、更改姓名或住址）")
 STAGE = N_("等待核对身份")
+_DAY = timedelta(days=1)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
@@ -30,7 +38,9 @@ def list_steps(scope: Scope) -> list[NextStep]:
         return []
     recoveries = [row for row in list_recoveries(scope.now) if row.request.place_id in scope.paths]
     recovery_counts = Counter(row.request.place_id for row in recoveries)
-    deadlines = find_next_deadlines(scope.now)
+    waiting_since = {place_ids[backlog.code]: backlog.since for backlog in backlogs}
+    lapses = {place_id: since + LAPSES for place_id, since in waiting_since.items()}
+    deadlines = (lapses, find_next_deadlines(scope.now), _find_vote_deadlines(waiting_since, scope.now))
     return [_build_recovery_step(scope, row) for row in recoveries] + [
         NextStep(
             "account_request.decide",
@@ -47,11 +57,34 @@ def list_steps(scope: Scope) -> list[NextStep]:
             facts={"number": number, "place": backlog.name},
             roles=roles,
             people=scope.find_people(roles, place_ids[backlog.code]),
-            due=min(filter(None, (backlog.since + LAPSES, deadlines.get(place_ids[backlog.code])))),
+            due=min(filter(None, (found.get(place_ids[backlog.code]) for found in deadlines))),
         )
         for backlog in backlogs
         if (number := backlog.number - recovery_counts[place_ids[backlog.code]])
     ]
+
+
+def _find_vote_deadlines(waiting_since: dict[int, datetime], now: datetime) -> dict[int, datetime]:
+    """Return, by community id, when applicants must be decided so that they miss no vote.
+
+    That is a day before its roll can freeze or its voting closes. A roll that may freeze at any time leaves a day.
+    """
+    ends = [
+        (row.place_id, row.closes_at)
+        for row in round_queries.in_states("frozen", "open")
+        if row.resolve_by == "residents" and row.closes_at > now
+    ]
+    open_cycles = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
+    open_cycles = open_cycles.where(Cycle.state == "open", SubjectRow.place_id.in_(list(waiting_since)))
+    for cycle in db.session.scalars(open_cycles).all():
+        if freezes_from := find_join_deadline(cycle):
+            since = waiting_since[cycle.place_id]
+            ends.append((cycle.place_id, freezes_from if freezes_from > since else since + _DAY))
+    return {
+        place_id: end - _DAY if end - _DAY > waiting_since[place_id] else end
+        for place_id, end in sorted(ends, reverse=True)  # the earliest comes last, and stays
+        if place_id in waiting_since
+    }
 
 
 def _build_recovery_step(scope: Scope, recovery: Recovery) -> NextStep:

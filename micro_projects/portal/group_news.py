@@ -37,9 +37,8 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import ANNOUNCED
 
 WEEK = timedelta(days=7)
 _OCCASIONS = {
@@ -53,7 +52,6 @@ _OCCASIONS = {
     "week": ("week", N_("一周动态")),
 }
 """The share page's kind and the heading, by occasion."""
-_BEFORE_BALLOT = ("screened_in", "deliberating", "advanced")
 
 
 class News(NamedTuple):
@@ -163,29 +161,3 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
         ),
     )
     return news.order_by(news.selected_columns.since.desc().nulls_last())
-
-
-def find_join_deadline(cycle: Cycle) -> datetime | None:
-    """Return the earliest time at which the roll of the cycle's next residents' vote can be frozen; None if no such
-    vote is in sight.
-    """
-    procedures = (
-        select(Proposal.simplified)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle.id, Proposal.state.in_(_BEFORE_BALLOT))
-    )
-    query = (
-        select(Notice.simplified, Notice.kind, func.min(func.coalesce(Notice.ends_at, Notice.posted_at)))
-        .where(Notice.cycle_id == cycle.id, Notice.kind.in_(("D1", "D2")), Notice.simplified.in_(procedures))
-        .group_by(Notice.simplified, Notice.kind)
-        .order_by(Notice.kind)
-    )
-    # The deliberation notice (D2) comes last, and so replaces the proposals' notice.
-    ends = {
-        simplified: ends_at
-        for simplified, _kind, ends_at in db.session.execute(query)
-        if cycle.pack.for_procedure(simplified).resolve_by == "residents"
-    }
-    if False in ends:  # only the standard procedure waits for the voting phase
-        ends[False] = max(ends[False], cycle_queries.phases(cycle.id)["voting"].starts_at - ANNOUNCED)
-    return min(ends.values(), default=None)

@@ -12,6 +12,7 @@ from sqlalchemy import Select, and_, exists, func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.audit_trail.time_placeholders import Moment, any_of
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -30,6 +31,7 @@ from micro_projects.voting.freezing.facts import compute_max_project_cost
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import (
+    ANNOUNCED,
     NOT_REPEATED,
     ROLL_DAYS,
     RUNNING,
@@ -39,6 +41,8 @@ from micro_projects.voting.rounds.rules import (
     repeat_by,
 )
 from micro_projects.web.formatting import ZONE
+
+_BEFORE_BALLOT = ("screened_in", "deliberating", "advanced")
 
 
 class CycleDue(NamedTuple):
@@ -55,6 +59,32 @@ def without_round(before: datetime, simplified: bool = False) -> Sequence[CycleD
         CycleDue(row[0], row[1], row[2] + 1)
         for row in db.session.execute(select_without_round(before, simplified))
     ]
+
+
+def find_join_deadline(cycle: Cycle) -> datetime | None:
+    """Return the earliest time at which the roll of the cycle's next residents' vote can be frozen; None if no such
+    vote is in sight.
+    """
+    procedures = (
+        select(Proposal.simplified)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SubjectRow.cycle_id == cycle.id, Proposal.state.in_(_BEFORE_BALLOT))
+    )
+    query = (
+        select(Notice.simplified, Notice.kind, func.min(func.coalesce(Notice.ends_at, Notice.posted_at)))
+        .where(Notice.cycle_id == cycle.id, Notice.kind.in_(("D1", "D2")), Notice.simplified.in_(procedures))
+        .group_by(Notice.simplified, Notice.kind)
+        .order_by(Notice.kind)
+    )
+    # The deliberation notice (D2) comes last, and so replaces the proposals' notice.
+    ends = {
+        simplified: ends_at
+        for simplified, _kind, ends_at in db.session.execute(query)
+        if cycle.pack.for_procedure(simplified).resolve_by == "residents"
+    }
+    if False in ends:  # only the standard procedure waits for the voting phase
+        ends[False] = max(ends[False], cycle_queries.phases(cycle.id)["voting"].starts_at - ANNOUNCED)
+    return min(ends.values(), default=None)
 
 
 def load_cycles(cycle_ids: Sequence[int]) -> dict[int, Cycle]:
