@@ -63,7 +63,9 @@ class Year:
         browsers |= {name: activate(app, name) for name in names[1:]}
         self.staff = {role: browsers[name] for role, name in HOLDERS.items()}
         codes = issue_codes(self.staff["worker"], 6)
-        self.residents = [join(app, code, "郑居民", f"5栋{n}01") for n, code in enumerate(codes, 1)]
+        self.residents = [
+            join(app, code, f"郑居{'民安平宁康乐'[n - 1]}", f"5栋{n}01") for n, code in enumerate(codes, 1)
+        ]
         self.stage = ""
         self.submissions = Counter()
         self.typed = Counter()

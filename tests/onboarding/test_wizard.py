@@ -107,10 +107,10 @@ def test_only_standalone_preset_renames_official_roles(app, preset, approver):
 
 def test_an_invitation_admits_one_new_resident(app, client, clock):
     admin = run_wizard(app)
-    used, spare = issue_codes(admin, 2)
+    used, doubtful, spare = issue_codes(admin, 3)
     resident = join(app, used.lower(), "郑居民", "5栋101")
     assert client.post("/join", data=RESIDENT | {"code": used, "name": "冯居民"}).status_code == 422
-    member = {"code": spare, "name": "陈一", "household": "9栋9", "phone": "13800000002"}
+    member = {"code": doubtful, "name": "陈一", "household": "9栋9", "phone": "13800000002"}
     assert open_browser(app).submit("/join", **member).path == "/join/status"
     assert spare in open_browser(app).submit("/activate", code=spare).text
     assert resident.client.get(f"/c/{PLACE}/invitations").status_code == 403

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from difflib import SequenceMatcher
+from functools import lru_cache
 
 from micro_projects.community.people.encrypted_field_queries import sealed_fields
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.roll.blind_index_rules import initials
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.rare_characters import fold_letters
 
 KINDS = ("name", "phone", "address")
@@ -16,6 +18,20 @@ KINDS = ("name", "phone", "address")
 def bare(value: str) -> str:
     """Return only the letters and digits, case- and width-folded, so that ``0755-1`` equals ``０７５５ 1``."""
     return fold_letters(value)
+
+
+@lru_cache(maxsize=4096)
+def fold_name(name: str) -> str:
+    """Return a `bare` name in simplified characters."""
+    return bare(to_simplified(name))
+
+
+@lru_cache(maxsize=4096)
+def spell_name(name: str) -> str:
+    """Return a name's pinyin without tones, which names that sound alike share."""
+    from pypinyin import lazy_pinyin  # imported lazily to keep start-up fast
+
+    return "".join(lazy_pinyin(fold_name(name)))
 
 
 def may_be_one_name(typed: str, known: str) -> bool:

@@ -92,7 +92,7 @@ def test_invented_or_reset_account_cannot_stand_in_for_finance(visits, founded, 
 
 def test_joining_by_invitation_is_disclosed_by_issuer(app):
     for number, code in enumerate(issue_codes(run_wizard(app), 2), 1):
-        join(app, code, "郑居民", f"5栋{number}01")
+        join(app, code, f"郑居{'民安'[number - 1]}", f"5栋{number}01")
     page = re.sub("<[^>]+>", " ", open_browser(app).get(f"/c/{PLACE}/responsibilities").text)
     assert re.search(r"陈一\s+凭邀请码加入\s+2\s", page)
     assert "郑" not in page

@@ -51,12 +51,21 @@ def activate() -> ResponseReturnValue:
             form.code.errors = [format_refusal(refused)]
             status = refused.refusal.status
         else:
+            if is_anothers_invitation(slip):  # the joining form asks whose it is
+                store_secret(INVITATION, form.code.data, now())
+                return redirect(url_for("people.join", next=request.args.get("next")), 303)
             session.clear()
             session[NEXT] = request.args.get("next", "")
             # the servers' clocks may differ
             session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]
             return redirect(url_for("people.choose_password"), 303)
     return render_template("community/people/activation/code.html", form=form), status
+
+
+def is_anothers_invitation(slip: Activation) -> bool:
+    """Return whether a code is an invitation that was used in another browser."""
+    slip_id, _since = session.get(TICKET) or (0, "")
+    return slip_id != slip.id and invitation_queries.is_invitation(slip.mac)
 
 
 def _look_up_code(raw_code: str) -> Activation | PersonRequest:

@@ -14,9 +14,9 @@ from micro_projects.community.people.activation.rules import LENGTH, LIFE, requi
 from micro_projects.community.people.identity import Newcomer, person_for
 from micro_projects.community.people.invitations import queries, rules
 from micro_projects.community.people.invitations.models import ResidentInvitation
-from micro_projects.community.people.matching import bare
+from micro_projects.community.people.matching import bare, fold_name
 from micro_projects.community.people.models import Account, Person
-from micro_projects.community.people.requests.join_queries import find_candidates
+from micro_projects.community.people.requests.join_queries import find_on_record
 from micro_projects.community.people.requests.join_rules import SIGNED_IN_ALREADY
 from micro_projects.community.people.roll import blind_index, households
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
@@ -61,17 +61,33 @@ def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
 
 
 def may_be_registered(by: Actor, place: Place, details: Details, now: datetime) -> bool:
-    """Return whether somebody on record, other than the actor, may be the person described. Staff must then decide."""
+    """Return whether somebody on record, other than the actor, may be the person described. Staff must then decide.
+
+    A visitor may be anybody with a similar name or at that flat. Who is signed in has a known name.
+    """
     permit(by, "people.register", 0, "")
     claim = (details.name, details.household)
+    candidates, housemates = find_on_record(place, [claim], now)[claim]
     person_ids = {
         candidate.person_id
-        for candidate in find_candidates(place, [claim], now)[claim]
-        if bare(candidate.name) == bare(details.name)
-        and compare_flats(details.household, candidate.flat) is not FlatMatch.DIFFERENT
+        for candidate in candidates + housemates
+        if by.person_id is None
+        or (
+            fold_name(candidate.name) == fold_name(details.name)
+            and compare_flats(details.household, candidate.flat) is not FlatMatch.DIFFERENT
+        )
     }
     by_phone = queries.find_person(place.id, details.name, details.phone, details.household)
     return bool({*person_ids, by_phone} - {None, by.person_id})
+
+
+def spend_invitation(by: Actor, invitation: ResidentInvitation, now: datetime) -> None:
+    """End a code whose holder must apply instead, so that it cannot be used to find out who is listed."""
+    permit(by, "people.register", 0, "")
+    invitation.revoked_at = now
+    audit_trail.write_audit_entry(
+        by, "people.spend_invitation", None, now, place=invitation.place_id, person=invitation.issued_by
+    )
 
 
 def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> Activation | None:

@@ -7,9 +7,11 @@ from datetime import datetime
 
 from sqlalchemy import Select, func, select
 
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.people.invitations.models import ResidentInvitation
+from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.extensions import db
@@ -26,6 +28,18 @@ def find_valid(code: str, now: datetime) -> ResidentInvitation | None:
     """Return the usable invitation with this code."""
     mac = activation_queries.mac(base32.normalize_code(code))
     return db.session.scalar(_select_valid(now).where(ResidentInvitation.mac == mac))
+
+
+def is_invitation(mac: bytes) -> bool:
+    """Return whether a code's hash is that of an invitation, used or not."""
+    return db.session.scalar(select(ResidentInvitation.id).where(ResidentInvitation.mac == mac)) is not None
+
+
+def is_listed_as(person_id: int, name: str, household: str) -> bool:
+    """Return whether a person is on a roll with this name and flat."""
+    entry = people_queries.entry_of(person_id)
+    has_name = fold_name(people_queries.secret(person_id, "name") or "") == fold_name(name)
+    return has_name and entry is not None and compare_flats(household, entry.household) is FlatMatch.SAME
 
 
 def list_valid(place_id: int, now: datetime) -> Sequence[ResidentInvitation]:

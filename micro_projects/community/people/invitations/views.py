@@ -17,15 +17,15 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.rules import GROUP, LENGTH, LIFE
-from micro_projects.community.people.activation.views import INVITATION
+from micro_projects.community.people.activation.views import INVITATION, is_anothers_invitation
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.guest_limits import record_attempt
-from micro_projects.community.people.invitations import actions, queries
+from micro_projects.community.people.invitations import actions, queries, rules
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
 from micro_projects.community.people.requests.applicant_views import find_open_activation, start_activation
-from micro_projects.community.people.requests.join_queries import joins_by_link
+from micro_projects.community.people.requests.join_queries import find_by_code, joins_by_link
 from micro_projects.community.people.requests.register_views import count_attempt
 from micro_projects.community.people.requests.rules import TOO_MANY
 from micro_projects.community.people.roll.resident_actions import Details
@@ -185,13 +185,22 @@ def _redeem_invitation(visit: _Visit, at: datetime) -> str:
     if by.person_id is None and invitation is None:
         # its holder left at the password page
         if interrupted := find_open_activation(base32.normalize_code(form.code.data)):
+            is_holder = queries.is_listed_as(interrupted.person_id, details.name, details.household)
+            require(is_holder or not is_anothers_invitation(interrupted), rules.INVALID)
+            clear_secret(INVITATION, at)
             return start_activation(interrupted, visit.next_page)
+        if find_by_code(_derive_tracking_code(form)):  # the first of two clicks spent the code
+            return _apply(visit, at)
     elif by.person_id is None and invitation is not None:
         place = db.session.get_one(Place, invitation.place_id)
+        if visit.intent is not None:  # refused later, it would undo the spending
+            require_unchanged(visit.intent.version)
         if form.recovery.data or actions.may_be_registered(by, place, details, at):
             form.place.data = place.code
             clear_secret(INVITATION, at)
-            return _apply(visit, at)
+            if not form.recovery.data:
+                actions.spend_invitation(by, invitation, at)
+            return _apply(visit._replace(held=None), at)
     activation = actions.redeem_invitation(by, form.code.data, details, at)
     clear_secret(INVITATION, at)
     return start_activation(activation, visit.next_page) if activation else url_for("people.roll_check")

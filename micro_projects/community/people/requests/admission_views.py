@@ -8,7 +8,7 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import whereabouts
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.requests import join_actions, join_queries, join_rules
+from micro_projects.community.people.requests import admission_queries, join_actions, join_queries, join_rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.counter_views import render_waiting_page
 from micro_projects.community.people.requests.forms import PastedChat
@@ -45,13 +45,19 @@ def confirm_applicants(place: str) -> ResponseReturnValue:
     """Confirm the ticked applicants."""
     community = place_queries.community(place)
     form = PastedChat()
-    choices = set(request.form.getlist("chosen"))
+    choices = _read_choices()
     return handle_form(
         form,
         lambda at: join_actions.confirm_many(get_actor(), community, form.lines.data, choices, at),
         lambda refused: _render_matches(community, form, refused),
         lambda count: url_for("people.person_requests", place=place, confirmed=count),
     )
+
+
+def _read_choices() -> set[str]:
+    """Return the ticks, and the answers about applicants who each have a question of their own."""
+    names = [name for name in request.form if name.startswith("chosen")]
+    return {choice for name in names for choice in request.form.getlist(name) if choice}
 
 
 def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> str:
@@ -61,6 +67,8 @@ def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> 
         place=place,
         form=form,
         reading=join_queries.match_chat(place, form.lines.data or "", now()),
+        choices=_read_choices(),
+        is_plain=join_rules.is_plain,
         reasons=join_rules.SET_APART | join_rules.LINE_FAULTS,
         extra=format_refusal_lines(refused),
     )
@@ -90,8 +98,10 @@ def list_admissions(place: str) -> str:
     decided = join_queries.list_decided(community.id, paging.after_id(), paging.SIZE + 1)
     applications = [*waiting, *decided[: paging.SIZE]]
     colleague_ids = {row.id: row.request.decided_by or row.entered_by for row in applications}
-    names = queries.names([person_id for person_id in colleague_ids.values() if person_id])
-    homes = whereabouts([row.person_id for row in applications if row.person_id], now())
+    marks = [] if paging.after_id() else admission_queries.list_marks(community.id)
+    marked_ids = [person_id for mark in marks for person_id in (mark.colleague_id, mark.person_id)]
+    names = queries.names([*marked_ids, *filter(None, colleague_ids.values())])
+    homes = whereabouts(list({*marked_ids, *(row.person_id for row in applications if row.person_id)}), now())
     flats = {person_id: home.where for person_id, home in homes.items()}
     return render_template(
         "community/people/requests/admissions.html",
@@ -105,6 +115,10 @@ def list_admissions(place: str) -> str:
             )
             for row in applications
         ],
+        marks=marks,
+        mark_labels=admission_queries.MARKS,
+        names=names,
+        flats=flats,
         ways=join_rules.WAYS,
         page=paging.page(decided, lambda row: row.id),
     )

@@ -115,7 +115,7 @@ def _build_applicant_form(match: join_queries.Match) -> ConfirmApplicant:
     form = ConfirmApplicant(person=None if match.set_apart else match.choice.rpartition(":")[2])
     form.person.choices = [
         SelectChoice(str(candidate.person_id), _describe_candidate(candidate))
-        for candidate in match.candidates
+        for candidate in match.candidates + match.housemates
     ]
     if match.may_be_added:
         form.person.choices.append(SelectChoice("0", _("名册之外的另一位居民：新列入名册")))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Collection, Mapping
 from datetime import datetime
 
@@ -111,15 +112,24 @@ def enter_numbers(by: Actor, place: Place, pasted: str, now: datetime) -> None:
 def confirm_many(by: Actor, place: Place, pasted: str, choices: Collection[str], now: datetime) -> int:
     """Confirm the chosen applicants of a pasted chat, all or none, and return how many.
 
-    `choices` are values of `Match.choice`. Raises `Refused` if one is set apart or no longer matches as shown.
+    `choices` are keys of `Match.bulk_choices`. Raises `Refused` if one is set apart or no longer matches as shown.
     """
     permit(by, "people.decide_request", place.id, place.path)
     require(choices, join_rules.NONE_CHOSEN)
     found = join_queries.match_chat(place, pasted, now).found
-    chosen = [match for _line, match in found if match.choice in choices and not match.set_apart]
-    require(len(chosen) == len(set(choices)), join_rules.MATCH_CHANGED)
-    for match in chosen:
-        _admit(by, place, match, next(iter(match.candidates), None), now)
+    chosen = [
+        (match, candidate)
+        for _line, match in found
+        for choice, candidate in match.bulk_choices.items()
+        if choice in choices
+    ]
+    application_ids = {match.application.id for match, _candidate in chosen}
+    require(len(application_ids) == len(set(choices)), join_rules.MATCH_CHANGED)
+    residents = Counter((row.person_id, row.name) for _match, row in chosen if row)
+    for (_person_id, name), count in residents.items():
+        require(count == 1, join_rules.CHOSEN_TWICE, name=name)
+    for match, candidate in chosen:
+        _admit(by, place, match, candidate, now)
     return len(chosen)
 
 
@@ -129,7 +139,7 @@ def confirm_one(by: Actor, place: Place, token: str, number: str, person_id: int
     matches = {row.application.request.token: row for row in join_queries.match_waiting(place, now)}
     match = require_found(matches.get(token), rules.DECIDED)
     require(number == join_queries.get_check_number(match.application), join_rules.WRONG_NUMBER)
-    candidate = next((row for row in match.candidates if row.person_id == person_id), None)
+    candidate = next((row for row in match.candidates + match.housemates if row.person_id == person_id), None)
     require(candidate or not person_id, join_rules.MATCH_CHANGED)
     require(candidate or match.may_be_added, join_rules.NOT_ADDED)
     _admit(by, place, match, candidate, now)
@@ -166,7 +176,14 @@ def _admit(
     wrapped = request.wrapped
     request_actions.record_outcome(by, request, "confirmed", None, now)
     audit_trail.write_audit_entry(
-        by, "people.admit", None, now, on_behalf_of=person_id, place=place.id, way=application.way
+        by,
+        "people.admit",
+        None,
+        now,
+        on_behalf_of=person_id,
+        place=place.id,
+        way=application.way,
+        during_vote=any(people_hookspecs.list_frozen_roll_entries.emit(person_id)),
     )
     carry_out_pending(application, wrapped, now)
 

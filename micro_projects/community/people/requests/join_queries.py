@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import NamedTuple
@@ -12,17 +12,20 @@ from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as activation_queries
-from micro_projects.community.people.matching import bare, may_be_one_name
+from micro_projects.community.people.matching import fold_name, may_be_one_name, spell_name
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.recovery.rules import derive_check_number
 from micro_projects.community.people.requests import join_rules
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
-from micro_projects.community.people.roll.flat_queries import find_namesakes
-from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats, folded
+from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll.blind_index_rules import initials, plain
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats, find_alike_flats
+from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.tables.cell_types import says_none
 
 
 class Candidate(NamedTuple):
@@ -38,6 +41,15 @@ class Candidate(NamedTuple):
     in_office: bool
 
 
+class OnRecord(NamedTuple):
+    """Who on record somebody with a given name and flat may be."""
+
+    candidates: list[Candidate]
+    """Those with that name or one like it."""
+    housemates: list[Candidate]
+    """The flat's other residents, unless a candidate is exact: a nickname resembles no name."""
+
+
 @dataclass(frozen=True)
 class Match:
     """A waiting application beside the people who may have made it."""
@@ -49,18 +61,24 @@ class Match:
     may_be_added: bool
     """False for a recovery, for somebody who is listed, and where the roll needs ID numbers."""
     has_rival: bool
+    housemates: list[Candidate]
+    fellow_applicants: list[str]
+    """The names in other waiting applications for this flat, if the applicant has no candidate."""
+    claimed_ids: Collection[int]
+    """The candidates of all waiting applications."""
 
     @property
     def set_apart(self) -> str:
-        """The key of `join_rules.SET_APART` that keeps it from being confirmed in bulk, or an empty string."""
+        """The key of `join_rules.SET_APART` that keeps it from being confirmed by a tick, or an empty string."""
         reasons = {
             "competing": self.has_rival,
             "in_office": any(candidate.in_office for candidate in self.candidates),
             "namesake": len(self.candidates) > 1
-            or any(bare(candidate.name) != bare(self.name) for candidate in self.candidates),
+            or any(fold_name(candidate.name) != fold_name(self.name) for candidate in self.candidates),
             "has_account": any(candidate.has_account for candidate in self.candidates),
             "doubtful_flat": any(not candidate.is_exact for candidate in self.candidates),
             "not_found": not self.candidates and not self.may_be_added,
+            "occupied": bool(self.housemates or self.fellow_applicants),
         }
         return next((reason for reason, applies in reasons.items() if applies), "")
 
@@ -68,6 +86,20 @@ class Match:
     def choice(self) -> str:
         """Identifies the application with the match that staff were shown."""
         return f"{self.application.request.token}:{self.candidates[0].person_id if self.candidates else 0}"
+
+    @property
+    def bulk_choices(self) -> dict[str, Candidate | None]:
+        """Who the applicant may be confirmed as among many, by form value; None is somebody new."""
+        if self.set_apart != "occupied":
+            return {} if self.set_apart else {self.choice: next(iter(self.candidates), None)}
+        token = self.application.request.token
+        choices: dict[str, Candidate | None] = {
+            f"{token}:{row.person_id}": row
+            for row in self.housemates
+            if not (row.has_account or row.in_office or row.person_id in self.claimed_ids)
+        }
+        # the count voids a choice that was made before somebody else appeared at the flat
+        return choices | {f"{token}:0:{len(self.housemates) + len(self.fellow_applicants)}": None}
 
 
 class ChatReading(NamedTuple):
@@ -150,76 +182,121 @@ def match_waiting(place: Place, now: datetime) -> list[Match]:
     """Match all of a community's waiting applications, oldest first, in a constant number of queries."""
     waiting = [(row, decrypt_form_data(row.request)) for row in list_waiting(place.id)]
     claims = [(details["name"], details["household"]) for _, details in waiting]
-    candidates = find_candidates(place, claims, now) if claims else {}
+    on_record = find_on_record(place, claims, now) if claims else {}
+    claimed_ids = {row.person_id for found in on_record.values() for row in found.candidates}
     flats_by_name: defaultdict[str, list[str]] = defaultdict(list)
+    names_by_flat: defaultdict[str, list[str]] = defaultdict(list)
     for name, flat in claims:
-        flats_by_name[bare(name)].append(flat)
+        flats_by_name[fold_name(name)].append(flat)
+        names_by_flat[flat].append(name)
     matches = []
     for (application, details), (name, flat) in zip(waiting, claims, strict=True):
-        is_listed = any(candidate.is_exact for candidate in candidates[name, flat])
-        alike = [compare_flats(flat, other) is not FlatMatch.DIFFERENT for other in flats_by_name[bare(name)]]
+        candidates, housemates = on_record[name, flat]
+        is_listed = any(candidate.is_exact for candidate in candidates)
+        namesake_flats = flats_by_name[fold_name(name)]
+        shared_flats = [] if candidates else find_alike_flats(flat, names_by_flat)
+        fellows = [other for shared in shared_flats for other in names_by_flat[shared] if other != name]
         matches.append(
             Match(
                 application,
                 name,
                 flat,
-                candidates[name, flat],
+                candidates,
                 may_be_added=not (is_listed or details.get("recovery") or place.needs_id_number),
                 # two unlisted namesakes may be one person twice, wherever they say that they live
-                has_rival=sum(alike) > 1 or (len(alike) > 1 and not candidates[name, flat]),
+                has_rival=len(find_alike_flats(flat, namesake_flats) if candidates else namesake_flats) > 1,
+                housemates=housemates,
+                fellow_applicants=fellows[: join_rules.MOST_HOUSEMATES],
+                claimed_ids=claimed_ids,
             )
         )
     return matches
 
 
-def find_candidates(
+def find_on_record(
     place: Place, claims: Collection[tuple[str, str]], now: datetime
-) -> dict[tuple[str, str], list[Candidate]]:
-    """Return who on record each (name, flat) may be: residents and role holders of that name or, if no resident has
-    it, those with a similar name in that flat.
+) -> dict[tuple[str, str], OnRecord]:
+    """Return who on record each (name, flat) may be.
+
+    Residents and role holders of that name are candidates. Unless one is listed at that flat, so are residents whose
+    name sounds the same, and those of the flat with a similar name.
     """
-    namesakes = find_namesakes(place.id, {name for name, _ in claims})
-    households = _load_households(place.id, {folded(flat) for name, flat in claims if not namesakes[name]})
-    holders: defaultdict[str, dict[int, tuple[str, str]]] = defaultdict(dict)
-    for holder in queries.holders(place.path, now):
-        holders[bare(holder.name)][holder.person_id] = (holder.name, "")
-    people: dict[tuple[str, str], dict[int, tuple[str, str]]] = {}
-    for name, flat in claims:
-        listed = {row.person_id: (row.name, row.flat) for row in namesakes[name]} or {
-            person_id: known
-            for person_id, known in households[folded(flat)].items()
-            if may_be_one_name(name, known[0])
-        }
-        people[name, flat] = holders[bare(name)] | listed
-    person_ids = list({person_id for found in people.values() for person_id in found})
-    logins = activation_queries.logins(person_ids)
-    ties = activation_queries.ties(person_ids, now)
-    return {
-        (name, flat): [
-            Candidate(
-                person_id,
-                known_name,
-                known_flat,
-                is_exact=bare(known_name) == bare(name) and compare_flats(flat, known_flat) is FlatMatch.SAME,
-                has_account=person_id in logins,
-                in_office=bool(ties[person_id].roles),
-            )
-            for person_id, (known_name, known_flat) in found.items()
-        ]
-        for (name, flat), found in people.items()
-    }
-
-
-def _load_households(place_id: int, flats: Collection[str]) -> defaultdict[str, dict[int, tuple[str, str]]]:
-    """Return (name, flat) by person id for each of these folded flats."""
     query = select(RollEntry.person_id, RollEntry.household).where(
-        RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+        RollEntry.place_id == place.id, RollEntry.removed_at.is_(None)
     )
-    rows = db.session.execute(query).all() if flats else ()
-    homes = {person_id: flat for person_id, flat in rows if folded(flat) in flats}
-    households: defaultdict[str, dict[int, tuple[str, str]]] = defaultdict(dict)
-    for person_id, name in queries.secrets(list(homes), "name").items():
-        households[folded(homes[person_id])][person_id] = (name, homes[person_id])
+    homes = {row.person_id: row.household for row in db.session.execute(query.order_by(RollEntry.id))}
+    names = _load_names_like(place.id, {name for name, _ in claims})
+    by_name: defaultdict[str, list[int]] = defaultdict(list)
+    by_sound: defaultdict[str, list[int]] = defaultdict(list)
+    for person_id, name in names.items():
+        by_name[fold_name(name)].append(person_id)
+        by_sound[spell_name(name)].append(person_id)
+    unlisted = {
+        (name, flat)
+        for name, flat in claims
+        if not any(compare_flats(flat, homes[key]) is FlatMatch.SAME for key in by_name[fold_name(name)])
+    }
+    households = _find_households(homes, {flat for _, flat in unlisted})
+    names |= queries.secrets(list({key for found in households.values() for key in found}), "name")
+    for holder in queries.holders(place.path, now):
+        names.setdefault(holder.person_id, holder.name)
+        by_name[fold_name(holder.name)].append(holder.person_id)
+    logins = activation_queries.logins(list(names))
+    ties = activation_queries.ties(list(names), now)
+
+    def describe(person_id: int, name: str, flat: str) -> Candidate:
+        home = homes.get(person_id, "")
+        has_name = fold_name(names[person_id]) == fold_name(name)
+        return Candidate(
+            person_id,
+            names[person_id],
+            home,
+            is_exact=has_name and compare_flats(flat, home) is FlatMatch.SAME,
+            has_account=person_id in logins,
+            in_office=bool(ties[person_id].roles),
+        )
+
+    on_record = {}
+    for name, flat in claims:
+        alike = by_name[fold_name(name)]
+        household = []
+        if (name, flat) in unlisted:
+            household = [key for key in households[flat] if key in names]
+            similar = [key for key in household if may_be_one_name(fold_name(name), fold_name(names[key]))]
+            alike = alike + by_sound[spell_name(name)] + similar
+        on_record[name, flat] = OnRecord(
+            [describe(key, name, flat) for key in dict.fromkeys(alike)],
+            [describe(key, name, flat) for key in household if key not in alike],
+        )
+    return on_record
+
+
+def _load_names_like(place_id: int, names: Collection[str]) -> dict[int, str]:
+    """Return, by person id, the names of residents who may share one of these names or its pinyin initials."""
+    spellings = {plain(spelling) for name in names for spelling in (name, fold_name(name))}
+    clues = {f"name:{name}" for name in spellings}
+    clues |= {f"read:{letters}" for name in spellings for letters in initials(name)}
+    marks = [blind_index.mark(place_id, clue) for clue in clues]
+    indexed = select(RollClue.entry_id).where(RollClue.place_id == place_id, RollClue.mark.in_(marks))
+    query = select(RollEntry.person_id).where(
+        RollEntry.place_id == place_id,
+        RollEntry.removed_at.is_(None),
+        RollEntry.id.in_(indexed) | RollEntry.has_clues.is_(None),  # imported entries are indexed later
+    )
+    return dict(sorted(queries.secrets(db.session.scalars(query).all(), "name").items()))
+
+
+def _find_households(homes: Mapping[int, str], flats: Collection[str]) -> dict[str, list[int]]:
+    """Return who may live in each flat, those who certainly do first. `homes` has the flats by person id."""
+    residents: defaultdict[str, list[int]] = defaultdict(list)
+    for person_id, home in homes.items():
+        if flats and home and not says_none(home):
+            residents[home].append(person_id)
+    households = {}
+    for flat in flats:
+        alike = find_alike_flats(flat, residents)
+        alike.sort(key=lambda home: compare_flats(flat, home) is not FlatMatch.SAME)
+        households[flat] = [key for home in alike for key in residents[home]][: join_rules.MOST_HOUSEMATES]
     return households
 
 
@@ -229,7 +306,7 @@ def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
     A number entered alone needs no name: the applicant is there, and staff are shown whose it is.
     """
     lines = join_rules.read_chat(pasted)
-    is_number_alone = len(lines) == 1 and lines[0].text == lines[0].number
+    is_number_alone = len(lines) == 1 and not lines[0].words
     by_number: defaultdict[str, list[Match]] = defaultdict(list)
     for match in match_waiting(place, now):
         by_number[get_check_number(match.application)].append(match)
@@ -240,7 +317,11 @@ def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
     for line in lines:
         numbered = by_number[line.number]
         named = [row for row in numbered if is_number_alone or join_rules.names_applicant(line, row.name)]
-        if named:
+        if not line.number:
+            faults.append((line, "no_number"))
+        elif named and named[0].application.id in found:
+            faults.append((line, "repeated"))
+        elif named:
             found |= {match.application.id: (line, match) for match in named}
         elif line.number in decided:
             decided_count += 1

@@ -7,6 +7,8 @@ from datetime import timedelta
 from typing import NamedTuple
 from unicodedata import normalize
 
+from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 # Applications allowed per `community.people.rules.WINDOW`: twice a full meeting room from one address, and in total.
@@ -14,6 +16,8 @@ PER_ADDRESS = 120
 IN_ALL = 1_000
 MOST_ACTIONS = 10
 """Pending actions per application."""
+MOST_HOUSEMATES = 20
+"""Residents shown beside one applicant; a flat written vaguely may fit the whole roll."""
 MOST_LINES = 1_000
 LONGEST_LINE = 200
 SIGN_IN_WITHIN = timedelta(days=60)
@@ -29,11 +33,14 @@ SET_APART = {
     "namesake": N_("名册中有同名或姓名相近的居民"),
     "doubtful_flat": N_("房号与名册不完全一致"),
     "not_found": N_("名册中无此人，不能直接新增"),
+    "occupied": N_("不在名册中，但该房号已有居民或其他申请人"),
 }
-"""Why an application is never confirmed in bulk."""
+"""Why an application is never confirmed by a tick."""
 LINE_FAULTS = {
     "unknown": N_("没有此核对号的申请"),
     "other_name": N_("姓名与该核对号的申请不符"),
+    "no_number": N_("这一行没有六位核对号"),
+    "repeated": N_("与前面的一行是同一份申请"),
 }
 
 TOO_MANY_ACTIONS = Refusal(
@@ -55,6 +62,12 @@ NONE_CHOSEN = Refusal("none_chosen", N_("尚未选择居民。"), N_("请选择�
 MATCH_CHANGED = Refusal(
     "match_changed", N_("申请或名册刚有变动，本次未确认任何人。"), N_("请按最新结果重新核对。")
 )
+CHOSEN_TWICE = Refusal(
+    "resident_chosen_twice",
+    N_("多份申请选了同一位居民%(name)s，本次未确认任何人。"),
+    N_("请向本人核实哪一份是其申请。"),
+    422,
+)
 NOT_ADDED = Refusal(
     "applicant_not_added",
     N_("该申请不能新增居民。"),
@@ -66,32 +79,58 @@ SIGNED_IN_ALREADY = Refusal(
     N_("为本人登记，请填写本人姓名和邀请码；为他人登记，请先退出登录。"),
 )
 
-_NUMBER = re.compile(r"(?<![0-9])[0-9]{6}(?![0-9])")
+_NUMBER = re.compile(r"(?<![0-9])([0-9]{6})(?![0-9])")
+# A lookahead finds overlapping readings, so that the last in "302 481 167" is "481 167".
+_SPACED_NUMBER = re.compile(r"(?<![0-9])(?=([0-9]{3}-[0-9]{3}|[0-9](?: ?[0-9]){5})(?![0-9]))")
+_NUMBERING = re.compile(r"^\(?[0-9]{1,4}(?:[.、):]| (?![0-9]))")
+_OWN_WORDS = re.compile("核对号|check number|[,:;.。、]", re.IGNORECASE)  # zh only
+_HEADING = "#接龙"  # zh only
 
 
 class ChatLine(NamedTuple):
-    """A pasted line and the check number in it."""
+    """A pasted line and the check number in it, if any."""
 
     text: str
     number: str
+    words: str
+    """The line without its check number."""
 
 
 def read_chat(pasted: str) -> list[ChatLine]:
-    """Return the lines that hold a check number. Only a line's last counts, so that one line is one claim.
+    """Return a chat's distinct lines. Only a line's last number counts, so that one line is one claim.
 
     Raises `Refused` if there are too many lines, or none with a number.
     """
-    texts = [text.strip() for text in normalize("NFKC", pasted).splitlines() if text.strip()]
+    texts = [" ".join(text.split()) for text in normalize("NFKC", pasted).splitlines() if text.strip()]
     require(len(texts) <= MOST_LINES, TOO_MANY_LINES, most=MOST_LINES)
-    if len(texts) == 1 and re.fullmatch(r"[0-9]{3}[ -][0-9]{3}", texts[0]):
-        texts = [texts[0][:3] + texts[0][4:]]
-    shortened = dict.fromkeys(text[:LONGEST_LINE] for text in texts)
-    lines = [ChatLine(text, numbers[-1]) for text in shortened if (numbers := _NUMBER.findall(text))]
-    require(lines, NO_NUMBER)
+    lines = [_read_line(text[:LONGEST_LINE]) for text in dict.fromkeys(texts) if text != _HEADING]
+    require(any(line.number for line in lines), NO_NUMBER)
     return lines
+
+
+def _read_line(text: str) -> ChatLine:
+    numbers = list(_NUMBER.finditer(text)) or list(_SPACED_NUMBER.finditer(text))
+    if not numbers:
+        return ChatLine(text, "", text)
+    start, end = numbers[-1].span(1)
+    return ChatLine(text, re.sub("[ -]", "", text[start:end]), to_simplified(text[:start] + text[end:]))
+
+
+def _build_name_pattern(name: str) -> re.Pattern[str]:
+    letters = r"\s*".join(map(re.escape, "".join(to_simplified(normalize("NFKC", name)).split())))
+    return re.compile(rf"(?<![^\W\d_]){letters}(?![^\W\d_])", re.IGNORECASE)
 
 
 def names_applicant(line: ChatLine, name: str) -> bool:
     """Return whether a line gives this whole name: 张明华's line does not name 张明."""
-    letters = r"\s*".join(re.escape(letter) for letter in normalize("NFKC", name) if not letter.isspace())
-    return bool(re.search(rf"(?<![^\W\d_]){letters}(?![^\W\d_])", line.text, re.IGNORECASE))
+    return bool(_build_name_pattern(name).search(line.words))
+
+
+def is_plain(line: ChatLine, name: str, flat: str) -> bool:
+    """Return whether a line holds only numbering, the name, the flat and the ready line's own words.
+
+    Anything more, such as a second name, suggests that somebody else sent it.
+    """
+    rest = _build_name_pattern(name).sub(" ", _NUMBERING.sub("", line.words), count=1)
+    rest, own_flat = (_OWN_WORDS.sub(" ", text).strip() for text in (rest, to_simplified(flat)))
+    return not rest or folded(rest) == folded(own_flat)

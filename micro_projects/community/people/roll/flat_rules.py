@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from enum import Enum
 from functools import lru_cache
 
@@ -52,6 +53,19 @@ def compare_flats(first: str, second: str) -> FlatMatch:
     if _are_nested(*buildings) and _are_nested(*names) and _may_have_same_numbers(one, other):
         return FlatMatch.POSSIBLY_SAME
     return FlatMatch.DIFFERENT
+
+
+def find_alike_flats(flat: str, others: Iterable[str]) -> list[str]:
+    """Return those of many flats that are the same as this one or possibly so."""
+    digits = _list_digits(flat)
+    # comparing digits first is much cheaper, and rules out nearly all
+    near = (other for other in others if _are_nested(digits, _list_digits(other)))
+    return [other for other in near if compare_flats(flat, other) is not FlatMatch.DIFFERENT]
+
+
+@lru_cache(maxsize=16384)
+def _list_digits(flat: str) -> list[str]:
+    return re.findall("[1-9]", folded(flat))
 
 
 @lru_cache(maxsize=4096)

@@ -30,6 +30,13 @@ FEW = 1000
 """The most subjects looked up by id when filtering by code. A community has fewer in a year."""
 OF_OBJECTORS = ("objection.receive", "objection.withdraw", "objection.accept", "objection.appeal")
 REPORT = "conduct.report"
+_OF_VISITORS = (
+    "people.ask_counter",
+    "people.redeem_invitation",
+    "people.spend_invitation",
+    "people.activate",
+    "people.register",
+)
 
 
 def list_audited_paths(by: Actor) -> list[str]:
@@ -91,9 +98,15 @@ class AuditTrailRow(NamedTuple):
         """The label displayed in place of the actor's name when there is none."""
         if self.act == "ballot.cast_by_code":
             return N_("持码的居民")
+        if self.act in _OF_VISITORS or (self.act == "people.lapsed_request" and self.facts.get("withdrawn")):
+            return N_("未登录的居民")
         if self.act == REPORT or self.act in OF_OBJECTORS or _is_panel_draw(self.act, self.facts):
             return N_("不公开")
-        return N_("不记录身份") if self.act.startswith(("mediation.", "legal.")) else N_("时钟")
+        return (
+            N_("不记录身份")
+            if self.act.startswith(("mediation.", "legal.", "people.add_person"))
+            else N_("时钟")
+        )
 
 
 def list_entries(

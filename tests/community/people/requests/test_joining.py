@@ -13,6 +13,8 @@ from micro_projects.community.people.requests import join_rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
+from micro_projects.supervision.audits.action_labels.catalogue import WORDS
+from micro_projects.supervision.audits.flags import audit_trail_queries
 
 WAITING = f"/c/{PLACE}/requests"
 CONFIRM = f"/c/{PLACE}/admissions/confirm"
@@ -177,12 +179,92 @@ def test_withdrawn_application_keeps_no_details_and_can_be_made_again(app, staff
         assert db.session.scalars(select(PersonRequest.sealed)).all() == [None]
 
 
-def test_invitation_for_a_possible_double_becomes_an_application(app, staff):
-    (code,) = issue_codes(staff, 1)
+def test_invitation_for_a_possible_double_becomes_an_application_and_is_spent(app, staff):
+    doubles = [("张明", "5-1-101"), ("劉芳", "9-101"), ("刘方", "9-102"), ("老刘", "6-302")]
     residents = count_residents(app)
-    for flat in ("五栋101", "5-1-101", "101"):
-        apply(app, "张明", flat, code=code)
+    for code, (name, flat) in zip(issue_codes(staff, len(doubles)), doubles, strict=True):
+        apply(app, name, flat, code=code)
+        probe = {"code": code, "name": "何苗", "household": "9栋901"}
+        assert post_refused(open_browser(app), "/join", probe) == "invitation_invalid"
     assert count_residents(app) == residents
+
+
+def test_used_invitation_is_useless_to_anybody_else(app, staff):
+    (code,) = issue_codes(staff, 1)
+    holder, other = open_browser(app), open_browser(app)
+    holder.submit("/join", code=code, name="何苗", household="9栋901")
+    assert other.submit("/activate", code=code).path == "/join"
+    for name, flat in (("白雪", "9栋901"), ("何苗", "9栋902")):
+        assert (
+            post_refused(other, "/join", {"code": code, "name": name, "household": flat})
+            == "invitation_invalid"
+        )
+    assert holder.submit("/activate", code=code).path == "/activate/password"
+
+
+def list_questions(page):
+    """Return the answers offered for each applicant at an occupied flat, by field name."""
+    return {name: values for name, values in page.form("/confirm").choices.items() if name != "chosen"}
+
+
+def test_unlisted_applicants_at_an_occupied_flat_each_need_an_answer(app, staff):
+    applicants = [("老刘", "6-302"), ("马强", "五栋101"), ("何苗", "9栋901"), ("小何", "九号楼901")]
+    browsers, lines = zip(*(apply(app, name, flat) for name, flat in applicants), strict=True)
+    residents = count_residents(app)
+    page = paste(staff, lines)
+    assert not [name for name in page.form("/confirm").values if name.startswith("chosen")]
+    questions = list_questions(page)
+    assert [len(answers) for answers in questions.values()] == [3, 3, 2, 2]
+    as_listed, as_new, *_ = questions
+    staff.submit(page, "/confirm", **{as_listed: questions[as_listed][0], as_new: questions[as_new][1]})
+    assert count_residents(app) == residents + 1
+    assert [is_signed_in(browser) for browser in browsers] == [True, True, False, False]
+
+
+def test_one_resident_is_never_given_to_two_applicants(app, staff):
+    lines = [apply(app, name, "6-302")[1] for name in ("老刘", "刘女士")]
+    chosen = [answers[0] for answers in list_questions(paste(staff, lines)).values()]
+    fields = {"lines": "\n".join(lines), "chosen": chosen}
+    assert post_refused(staff, CONFIRM, fields) == "resident_chosen_twice"
+    admit(app, staff, "劉芳", "6-302")
+    assert post_refused(staff, CONFIRM, fields | {"chosen": chosen[0]}) == "match_changed"
+    residents = count_residents(app)
+    confirm_one(staff, lines[0])  # a recovery
+    assert count_residents(app) == residents
+
+
+def test_line_that_says_more_is_not_ticked_and_no_line_vanishes(app, staff):
+    plain, relayed = apply(app, "刘芳", "6栋302")[1], apply(app, "张明", "5栋101")[1]
+    page = paste(staff, [plain, f"帮我妈发的 {relayed}", "韩梅 我也参加", f"又发一次 {plain}"])
+    assert page.form("/confirm").values["chosen"] == list_choices(page)[:1]
+    assert len(list_choices(page)) == 2
+    assert "<li>3. 韩梅 我也参加" in page.text
+    assert "<li>4. 又发一次" in page.text
+
+
+@pytest.mark.parametrize(
+    ("text", "is_plain"),
+    [
+        ("12. 曹颖 6栋102 核对号 481167", True),
+        ("3、曹 穎，六号楼102室 核對號：481 167", True),
+        ("1 曹颖, 6-102, check number 481167", True),
+        ("481167", True),
+        ("2. 阿强 曹颖 6栋102 核对号 481167", False),
+        ("2. 曹颖 6栋102 核对号 481167 代发", False),
+        ("2. 曹颖 7栋102 核对号 481167", False),
+    ],
+)
+def test_only_the_ready_line_is_plain(text, is_plain):
+    assert join_rules.is_plain(join_rules.read_chat(text)[0], "曹颖", "6栋102") is is_plain
+
+
+def test_audit_trail_names_applicants_as_residents(app, staff):
+    apply(app, "何苗", "9栋901")[0].submit("/join/status", "/withdraw")
+    admit(app, staff, "刘芳", "6栋302")
+    with app.app_context():
+        rows = audit_trail_queries.list_entries([place_queries.place(PLACE).path], 0, 6, act="people.")
+    assert {row.unnamed for row in rows if row.person_id is None} == {"未登录的居民"}
+    assert {row.act for row in rows} <= WORDS.keys()
 
 
 def test_interrupted_invitation_continues_at_the_password(app, staff):
@@ -205,6 +287,7 @@ def test_helping_a_neighbour_never_enrols_the_helper(app, staff):
     [
         ("１．刘芳 ６栋３０２ 核对号 ０１２３４５", ["012345"]),
         ("012 345", ["012345"]),
+        ("#接龙\n11. 韩 梅 6栋302 481 167\n12. 收到", ["481167", ""]),
         ("刘芳 012345 13800000000", ["012345"]),
     ],
 )
