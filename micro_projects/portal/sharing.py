@@ -43,6 +43,7 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.voting.ballots import queries as ballot_queries
+from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.formatting import (
@@ -227,7 +228,7 @@ def _summarize_call(code: str, now: datetime) -> ShareContent:
 def _summarize_joining(code: str, now: datetime) -> ShareContent:
     """Build the reminder to join before a vote's roll is frozen. Raises `Refused` (404) if no vote is in sight."""
     cycle, place = _load_cycle(code)
-    until = require_found(group_news.find_join_deadline(cycle), NO_SUCH_KIND)
+    until = require_found(find_join_deadline(cycle), NO_SUCH_KIND)
     content = _build_share_content(
         _("投票前请先加入"),
         place,

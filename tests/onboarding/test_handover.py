@@ -10,7 +10,7 @@ from flask import request, request_started
 from onboarding.first_vote import Town, _make_photo_upload
 from sqlalchemy import select
 
-from builders.joining import apply
+from builders.joining import apply, confirm_one
 from builders.sole_community import (
     HOLDERS,
     PASSWORD,
@@ -190,8 +190,8 @@ def test_nobody_reaches_two_money_accounts_or_confirms_out_of_turn(council, cloc
 
 def test_known_people_keep_their_accounts_and_never_hold_clashing_duties(council, app, clock):
     admin, worker = council.people["admin"], council.people["worker"]
-    for code, home in zip(issue_codes(worker, 2), ("5栋101", "5栋202"), strict=True):
-        join(app, code, "郑居民", home)
+    join(app, issue_codes(worker, 1)[0], "郑居民", "5栋202")
+    confirm_one(worker, apply(app, "郑居民", "5栋101")[1], choice=-1)
     clock.forward(timedelta(days=1))
     council.people["finance"].submit(f"/c/{PLACE}/council/resign", on="2026-03-03")
     page = worker.get(f"/c/{PLACE}/council/seats/5/by-election")
@@ -202,7 +202,7 @@ def test_known_people_keep_their_accounts_and_never_hold_clashing_duties(council
         until_on="2028-01-01",
         venue="议事厅",
         nominees=ticked,
-        candidates="郑居民 5栋101",
+        candidates="郑居民 5栋202",
     )
     with app.app_context():
         passwords = set(db.session.execute(select(Account.password_hash, Account.epoch)))

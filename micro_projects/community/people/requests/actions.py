@@ -207,6 +207,7 @@ def record_outcome(
         place=request.place_id,
         kind=request.kind,
         request=request.id,
+        **({"withdrawn": True} if by is VISITOR else {}),
     )
 
 
