@@ -30,9 +30,11 @@ def paste(staff, lines, place=PLACE):
 
 
 def confirm(staff, lines, place=PLACE):
-    """Confirm everybody in these lines who is not set apart, listed or not."""
+    """Confirm everybody in these lines who can be confirmed together; those not listed as new residents."""
     page = paste(staff, lines, place)
-    return staff.submit(page, "/confirm", chosen=page.form("/confirm").choices["chosen"])
+    choices = page.form("/confirm").choices
+    answers = {name: values if name == "chosen" else values[-2] for name, values in choices.items()}
+    return staff.submit(page, "/confirm", **answers)
 
 
 def confirm_one(staff, line, choice=0, place=PLACE):
