@@ -64,6 +64,7 @@ UNSHOWN = {
     "onboarding.views.add": LISTED,
     "assisted_service.signature_sheet_views.sheet_post": LATER,
     "assisted_service.views.second": LATER,
+    "assisted_service.joining_views.review_own_actions": LATER,
     "proposals.author_views.submit": LATER,
     "proposals.author_views.edit_post": LATER,
     "proposals.author_views.second": LATER,

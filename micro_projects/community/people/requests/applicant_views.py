@@ -52,7 +52,7 @@ def _came_by_link(person_request: PersonRequest) -> bool:
 @bp.before_app_request
 def _sign_in_confirmed_applicant() -> Response | None:
     """Sign a confirmed applicant's phone in on whichever page it opens next."""
-    if request.method != "GET" or request.blueprint is None or request.path.startswith("/api/"):
+    if request.method not in ("GET", "HEAD") or request.blueprint is None or request.path.startswith("/api/"):
         return None
     is_status_page = request.endpoint == "people.show_application"
     held = applicant_phone.find_held() if is_status_page else _find_due_application()
