@@ -95,7 +95,9 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
     ) -> Select[*tuple[Any, ...]]:
         """Select the records that meet `conditions`, which must tie them to `SubjectRow`."""
         shown_title = literal("") if title is None else title
-        query = select(literal(occasion), SubjectRow.code, since.label("since"), shown_title, SubjectRow.id)
+        query: Select[*tuple[Any, ...]] = select(
+            literal(occasion), SubjectRow.code, since.label("since"), shown_title, SubjectRow.id
+        )
         return query.where(in_or_below(SubjectRow.path, below), *conditions)
 
     is_open_cycle = (Cycle.id == SubjectRow.id) & (Cycle.state == "open")

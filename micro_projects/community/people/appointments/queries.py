@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -166,7 +166,8 @@ def load_linked(first_id: int, asked_at: datetime) -> set[int]:
         Activation.used_at > since,
         counts,
     )
-    issues = [(row[0], row[1]) for row in db.session.execute(union_all(typed, printed))]
+    rows: Iterable[Sequence[int]] = db.session.execute(union_all(typed, printed))
+    issues = [(row[0], row[1]) for row in rows]
     return rules.find_linked(first_id, issues)
 
 
