@@ -43,5 +43,5 @@ def test_two_community_workers_cannot_remove_the_auditor(founded):
     with begin_write() as now:
         auditor = founded.actor("auditor", now)
         report_death(founded.actor("worker1", now), place, auditor.id, now)
-        with pytest.raises(Refused, match="death_second_person"):
+        with pytest.raises(Refused, match="death_lower_level"):
             confirm_report(founded.actor("worker2", now), place, find_undecided(auditor.id).id, now)
