@@ -32,7 +32,14 @@ from micro_projects.web.access import permit
 
 MOST_SHOWN = 100
 _DISOWNED_COMMENT = "（账号本人声明：此发言并非本人发表。）"  # zh only
-_STEPS_ON_THE_WAY = ("proposal.draft", "proposal.edit", "proposal.show_similar", "proposal.second")
+_STEPS_ON_THE_WAY = (
+    "proposal.draft",
+    "proposal.edit",
+    "proposal.show_similar",
+    "proposal.second",
+    "proposal.skip_seconding",
+    "proposal.screen_in",
+)
 _NOT_DISOWNABLE = Refusal(
     "not_disownable", N_("该事项不是找回账号前以您的名义办理的，或您已作过声明。"), N_("请刷新页面后再试。")
 )

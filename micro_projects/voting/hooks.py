@@ -382,6 +382,7 @@ BINDINGS = (
     proposal_hookspecs.result_objection_upheld.bind(round_void),
     proposal_hookspecs.proposals_disqualified.bind(result_actions.not_approvable),
     proposal_hookspecs.collect_proposal_history.bind(proposal_life),
+    people_hookspecs.check_vote_under_way.bind(enrolment.is_vote_under_way),
     people_hookspecs.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
     web_hookspecs.backup_restored.bind(backup_recovery.restored),
     cycle_hookspecs.check_cycle_unfinished.bind(unfinished),

@@ -97,3 +97,17 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
     newcomer = admit(app, worker, "欧阳青", "9栋901")
     for path in ("/", "/me", f"/c/{PLACE}/votes", f"/rounds/{ROUND}"):
         assert "去投票" not in newcomer.get(path).text
+
+    page.context.clear_cookies()
+    page.context.add_cookies(
+        [
+            {"name": name, "value": value, "url": page.url.partition("/rounds")[0]}
+            for name, value in worker.client.cookies.items()
+        ]
+    )
+    plain, relayed = (apply(app, *household)[1] for household in HOUSEHOLDS[101:103])
+    page.goto(f"/c/{PLACE}/requests")
+    page.get_by_label("核对号或群接龙").fill(f"{plain}\n代发 {relayed}")
+    page.get_by_role("button", name="下一步").click()
+    page.get_by_role("button", name="全部勾选").click()
+    assert page.locator("input[name=chosen]:checked").count() == 1

@@ -140,6 +140,11 @@ def suggest_start_page(actor: Actor, /) -> str:
     """Return the URL to open after signing in, or an empty string for the default."""
 
 
+@Hook
+def check_vote_under_way(place_id: int, /) -> bool:
+    """Return whether a community has a voting round that is frozen or open."""
+
+
 @Event
 def list_frozen_roll_entries(person_id: int, /) -> dict[str, tuple[int, int, bool, bool]]:
     """Return, by code of each unclosed voting round, the person's (roll entry id, id of the entry they vote under,

@@ -122,6 +122,11 @@ def waiting() -> dict[int, int]:
     return counts
 
 
+def is_vote_under_way(place_id: int) -> bool:
+    """Return whether a community has a round that is frozen or open."""
+    return bool(queries.of_place(place_id, "frozen", "open"))
+
+
 def list_voting_rights(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
     """Return the person's right to vote in each round not yet closed, by round code.
 

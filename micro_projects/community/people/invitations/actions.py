@@ -63,9 +63,12 @@ def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
 def may_be_registered(by: Actor, place: Place, details: Details, now: datetime) -> bool:
     """Return whether somebody on record, other than the actor, may be the person described. Staff must then decide.
 
-    A visitor may be anybody with a similar name or at that flat. Who is signed in has a known name.
+    A visitor may be anybody with a similar name or at that flat or, once a list is imported, anybody on it under an
+    invented name. Who is signed in has a known name.
     """
     permit(by, "people.register", 0, "")
+    if by.person_id is None and queries.has_imported_list(place.id):
+        return True
     claim = (details.name, details.household)
     candidates, housemates = find_on_record(place, [claim], now)[claim]
     person_ids = {

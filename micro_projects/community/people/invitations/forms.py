@@ -24,7 +24,7 @@ class JoinForm(Form):
     code = StringField(
         _l("邀请码"),
         [at_most(60)],
-        description=_l("填写邀请码可立即加入。如没有，请留空。"),
+        description=_l("如没有邀请码，请留空。"),
         render_kw={"autocomplete": "off", "autocapitalize": "characters", "data-letter-code": ""},
     )
     place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])

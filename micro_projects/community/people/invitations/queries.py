@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import Select, func, select
 
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.identity import Newcomer, match_people
@@ -48,8 +49,20 @@ def list_valid(place_id: int, now: datetime) -> Sequence[ResidentInvitation]:
 
 
 def count_used(place_id: int) -> int:
-    """Return how many residents joined a community by invitation."""
+    """Return how many of a community's codes admitted a resident or became an application."""
     query = select(func.count(ResidentInvitation.used_at)).where(ResidentInvitation.place_id == place_id)
+    return (db.session.scalar(query) or 0) + _count_audit_entries(place_id, "people.spend_invitation")
+
+
+def has_imported_list(place_id: int) -> bool:
+    """Return whether a community has ever imported a list of its residents."""
+    return _count_audit_entries(place_id, "people.import_roll") > 0
+
+
+def _count_audit_entries(place_id: int, act: str) -> int:
+    query = select(func.count()).where(
+        AuditEntry.subject_id.is_(None), AuditEntry.place_id == place_id, AuditEntry.act == act
+    )
     return db.session.scalar(query) or 0
 
 

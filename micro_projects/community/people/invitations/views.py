@@ -92,6 +92,7 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
         days=LIFE.days,
         unused=len(queries.list_valid(place.id, now())),
         used=queries.count_used(place.id),
+        has_imported_list=queries.has_imported_list(place.id),
         extra=format_refusal_lines(refused),
     )
     return page, {"Cache-Control": "no-store"}
@@ -185,10 +186,17 @@ def _redeem_invitation(visit: _Visit, at: datetime) -> str:
     if by.person_id is None and invitation is None:
         # its holder left at the password page
         if interrupted := find_open_activation(base32.normalize_code(form.code.data)):
-            is_holder = queries.is_listed_as(interrupted.person_id, details.name, details.household)
-            require(is_holder or not is_anothers_invitation(interrupted), rules.INVALID)
+            is_elsewhere = is_anothers_invitation(interrupted)
+            is_named = queries.is_listed_as(interrupted.person_id, details.name, details.household)
+            require(is_named or not is_elsewhere, rules.INVALID)
             clear_secret(INVITATION, at)
-            return start_activation(interrupted, visit.next_page)
+            if not is_elsewhere:
+                return start_activation(interrupted, visit.next_page)
+            # a neighbour who saw the code knows the name and flat too
+            form.place.data = db.session.get_one(Place, interrupted.place_id).code
+            form.recovery.data = True
+            _apply(visit._replace(held=None), at)
+            return url_for("people.show_application", invitation="used")
         if find_by_code(_derive_tracking_code(form)):  # the first of two clicks spent the code
             return _apply(visit, at)
     elif by.person_id is None and invitation is not None:

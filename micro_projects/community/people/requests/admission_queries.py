@@ -10,12 +10,14 @@ from typing import NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 
 MARKS = {
     "disowned": N_("开通或找回的账号，居民事后声明有事项非本人办理"),
     "recovered_in_vote": N_("投票期间找回的账号"),
+    "other_name": N_("申请所用姓名与名册不同的居民"),
     "added": N_("新列入名册的居民"),
     "invited": N_("凭其发放的邀请码加入的居民"),
 }
@@ -28,6 +30,8 @@ class Mark(NamedTuple):
     kind: str
     person_id: int
     at: datetime
+    applied_as: str = ""
+    """The masked name in the application, if it was not the listed one."""
 
 
 def list_marks(place_id: int) -> list[Mark]:
@@ -51,6 +55,9 @@ def list_marks(place_id: int) -> list[Mark]:
             marks.append(mark)
         elif facts["way"] == "recovered" and facts.get("during_vote"):
             marks.append(mark._replace(kind="recovered_in_vote"))
+        if facts.get("other_name"):
+            applied_as = db.session.get_one(JoinApplication, facts["request"]).masked_name
+            marks.append(mark._replace(kind="other_name", applied_as=applied_as))
         openings[mark.person_id][entry.id] = mark._replace(kind="disowned")
     disownings = select(AuditEntry).where(
         AuditEntry.person_id.in_(select(AuditEntry.on_behalf_of).where(*conditions)),

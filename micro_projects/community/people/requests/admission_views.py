@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import whereabouts
 from micro_projects.community.people.blueprint import bp
@@ -12,6 +13,7 @@ from micro_projects.community.people.requests import admission_queries, join_act
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.counter_views import render_waiting_page
 from micro_projects.community.people.requests.forms import PastedChat
+from micro_projects.community.people.roll.flat_rules import read_building
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, Refused
@@ -69,6 +71,9 @@ def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> 
         reading=join_queries.match_chat(place, form.lines.data or "", now()),
         choices=_read_choices(),
         is_plain=join_rules.is_plain,
+        is_voting=people_hookspecs.check_vote_under_way(place.id),
+        buildings=join_queries.list_buildings(place.id),
+        read_building=read_building,
         reasons=join_rules.SET_APART | join_rules.LINE_FAULTS,
         extra=format_refusal_lines(refused),
     )
@@ -76,7 +81,11 @@ def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> 
 
 @bp.post("/c/<place>/admissions/clear")
 @allow("people.decide_request")
-@ask_first(N_("尚未收到核对号的申请将全部退回，随申请提交的内容一并删除。申请人可重新申请。"))
+@ask_first(
+    N_(
+        "尚未收到核对号的申请将全部退回，随申请提交的内容一并删除，申请人可重新申请。与已收到核对号的申请可能是同一人的，予以保留。"
+    )
+)
 def refuse_applicants(place: str) -> ResponseReturnValue:
     """Refuse all applications whose numbers nobody has entered."""
     community = place_queries.community(place)

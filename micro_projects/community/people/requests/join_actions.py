@@ -15,6 +15,7 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation import queries as activation_queries
+from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import join_queries, join_rules, rules
@@ -182,7 +183,9 @@ def _admit(
         now,
         on_behalf_of=person_id,
         place=place.id,
+        request=application.id,
         way=application.way,
+        other_name=candidate is not None and fold_name(candidate.name) != fold_name(match.name),
         during_vote=any(people_hookspecs.list_frozen_roll_entries.emit(person_id)),
     )
     carry_out_pending(application, wrapped, now)
@@ -198,12 +201,21 @@ def carry_out_pending(application: JoinApplication, wrapped: bytes, now: datetim
 
 
 def refuse_all(by: Actor, place: Place, now: datetime) -> None:
-    """Refuse every waiting application whose number nobody has entered, to clear a flooded queue."""
+    """Refuse every waiting application whose number nobody has entered, to clear a flooded queue.
+
+    Those that compete with an entered one stay until that is decided, or an impostor would be left undoubted.
+    """
     permit(by, "people.decide_request", place.id, place.path)
     reason = _("工作人员未收到您的核对号。请重新申请，并把核对号告知工作人员。")
-    for application in join_queries.list_waiting(place.id):
-        if application.entered_by is None:
-            request_actions.refuse(by, place, application.request, reason, now)
+    matches = join_queries.match_waiting(place, now)
+    entered = [match for match in matches if match.application.entered_by is not None]
+    names = {fold_name(match.name) for match in entered}
+    person_ids = {row.person_id for match in entered for row in match.candidates + match.housemates}
+    for match in matches:
+        if fold_name(match.name) not in names and person_ids.isdisjoint(
+            row.person_id for row in match.candidates
+        ):
+            request_actions.refuse(by, place, match.application.request, reason, now)
 
 
 def claim_account(by: Actor, application: JoinApplication, now: datetime) -> Account | None:

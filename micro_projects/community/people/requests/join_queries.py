@@ -21,7 +21,12 @@ from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.blind_index_rules import initials, plain
-from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats, find_alike_flats
+from micro_projects.community.people.roll.flat_rules import (
+    FlatMatch,
+    compare_flats,
+    find_alike_flats,
+    read_building,
+)
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -176,6 +181,12 @@ def find_next_deadlines(now: datetime) -> dict[int, datetime]:
         .group_by(PersonRequest.place_id)
     )
     return {place_id: due_at for place_id, due_at in db.session.execute(query) if due_at}
+
+
+def list_buildings(place_id: int) -> set[str]:
+    """Return the buildings in which somebody on a community's roll lives."""
+    query = select(RollEntry.household).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+    return {read_building(flat) for flat in db.session.scalars(query.distinct())} - {""}
 
 
 def match_waiting(place: Place, now: datetime) -> list[Match]:

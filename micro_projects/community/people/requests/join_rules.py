@@ -27,7 +27,7 @@ SIGN_IN_RETRY = timedelta(minutes=2)
 
 WAYS = {"listed": N_("已确认，名册原有"), "added": N_("已确认，新列入名册"), "recovered": N_("已找回账号")}
 SET_APART = {
-    "competing": N_("另有同名同住址的申请"),
+    "competing": N_("另有同名的申请"),
     "in_office": N_("与任职人员同名"),
     "has_account": N_("已有账号"),
     "namesake": N_("名册中有同名或姓名相近的居民"),

@@ -25,6 +25,8 @@ _REDUNDANT_CHARS = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  #
 _FLOOR_AND_DOOR = re.compile("([0-9]{1,2})[楼层]-?([0-9]{1,2})(?![0-9])")  # zh only
 _BUILDING = re.compile("(?<![0-9A-Z])0*([0-9A-Z]+)(?:号楼|#楼|[栋幢座])")  # zh only
 _PARTS = re.compile("[0-9]+|[A-Z]+")
+_LETTERS_IN_NUMBER = re.compile("(?<=[0-9])[OIL]+|[OIL]+(?=[0-9])")
+_LOOKALIKES = str.maketrans("OIL", "011")
 _NOT_PLACE_NAME = re.compile(r"[\W0-9A-Z号楼层室房门户梯第]|单元|小区|花园")  # zh only
 
 
@@ -40,7 +42,7 @@ def compare_flats(first: str, second: str) -> FlatMatch:
     """Return whether two written flats are one; the order of the arguments does not matter.
 
     They are the same if only the spelling differs, and possibly the same if one says less than the other
-    (``6-302`` and ``6-1-302``) or nothing at all.
+    (``6-302`` and ``6-1-302``), says nothing at all, or has letters for digits (``1O2``).
     """
     one = folded(first)
     other = folded(second)
@@ -52,7 +54,22 @@ def compare_flats(first: str, second: str) -> FlatMatch:
     names = [list(_NOT_PLACE_NAME.sub("", flat)) for flat in (one, other)]
     if _are_nested(*buildings) and _are_nested(*names) and _may_have_same_numbers(one, other):
         return FlatMatch.POSSIBLY_SAME
+    if _LETTERS_IN_NUMBER.search(f"{one} {other}"):
+        is_alike = (
+            compare_flats(_replace_lookalikes(one), _replace_lookalikes(other)) is not FlatMatch.DIFFERENT
+        )
+        return FlatMatch.POSSIBLY_SAME if is_alike else FlatMatch.DIFFERENT
     return FlatMatch.DIFFERENT
+
+
+def _replace_lookalikes(flat: str) -> str:
+    return _LETTERS_IN_NUMBER.sub(lambda letters: letters[0].translate(_LOOKALIKES), flat)
+
+
+def read_building(flat: str) -> str:
+    """Return a flat's first number or letter if more follow, which is usually its building; else an empty string."""
+    parts = _PARTS.findall(folded(flat))
+    return parts[0] if len(parts) > 1 else ""
 
 
 def find_alike_flats(flat: str, others: Iterable[str]) -> list[str]:
@@ -65,7 +82,7 @@ def find_alike_flats(flat: str, others: Iterable[str]) -> list[str]:
 
 @lru_cache(maxsize=16384)
 def _list_digits(flat: str) -> list[str]:
-    return re.findall("[1-9]", folded(flat))
+    return re.findall("[1-9]", _replace_lookalikes(folded(flat)))
 
 
 @lru_cache(maxsize=4096)

@@ -6,8 +6,8 @@ from datetime import timedelta
 import pytest
 from onboarding.test_standalone_council import CYCLE, Council
 
-from builders.joining import admit, apply, confirm_one
-from builders.sole_community import PLACE
+from builders.joining import admit, apply, confirm_one, import_list, paste
+from builders.sole_community import HOLDERS, PASSWORD, PLACE
 from micro_projects.assisted_service import next_steps
 from micro_projects.community.audit_trail import queries as audit_trail_queries
 from micro_projects.community.next_steps.scope import Scope
@@ -55,6 +55,11 @@ def test_applicants_are_due_in_time_for_a_vote_and_doubtful_admissions_are_marke
     assert due_before_freezing < frozen_at
     assert find_due(app, clock.at) == closes_at - timedelta(days=1)
 
+    import_list(worker, [("曹颖", "6栋102")])
+    form = paste(worker, [apply(app, "曹颖", "6栋102")[1]]).form("/confirm")
+    assert len(form.choices["chosen"]) == 1
+    assert not form.values.get("chosen")
+
     owner, line = apply(app, "何苗", "9栋901")
     confirm_one(admin, line)
     review = owner.get("/join/status")
@@ -65,3 +70,10 @@ def test_applicants_are_due_in_time_for_a_vote_and_doubtful_admissions_are_marke
         "王工": ["disowned", "added", "invited"],
         "陈一": ["recovered_in_vote"],
     }
+
+    approver, line = apply(app, HOLDERS["officer"], "7栋701")
+    confirm_one(admin, line)
+    approver.submit("/join/status", password=PASSWORD)
+    review = approver.get("/account/review")
+    assert review.form(names=frozenset({"entry"}))
+    assert "提案初审通过" not in review.text

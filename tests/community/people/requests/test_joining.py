@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
-from builders.joining import admit, apply, confirm, confirm_one, import_list, paste
+from builders.joining import admit, apply, confirm, confirm_one, import_list, paste, read_chat_line
 from builders.sole_community import PASSWORD, PLACE, activate, issue_codes, open_browser, run_wizard
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.requests import join_rules
@@ -179,8 +179,17 @@ def test_withdrawn_application_keeps_no_details_and_can_be_made_again(app, staff
         assert db.session.scalars(select(PersonRequest.sealed)).all() == [None]
 
 
-def test_invitation_for_a_possible_double_becomes_an_application_and_is_spent(app, staff):
-    doubles = [("张明", "5-1-101"), ("劉芳", "9-101"), ("刘方", "9-102"), ("老刘", "6-302")]
+def test_invitation_for_a_possible_double_becomes_an_application_and_is_spent(app):
+    staff = run_wizard(app)
+    for name, flat in LISTED[:2]:
+        staff.submit(f"/c/{PLACE}/roll/new", name=name, household=flat)
+    doubles = [
+        ("张明", "5-1-101"),
+        ("劉芳", "9-101"),
+        ("刘方", "9-102"),
+        ("老刘", "6-302"),
+        ("蒋二", "6栋3O2"),
+    ]
     residents = count_residents(app)
     for code, (name, flat) in zip(issue_codes(staff, len(doubles)), doubles, strict=True):
         apply(app, name, flat, code=code)
@@ -189,8 +198,49 @@ def test_invitation_for_a_possible_double_becomes_an_application_and_is_spent(ap
     assert count_residents(app) == residents
 
 
-def test_used_invitation_is_useless_to_anybody_else(app, staff):
+def test_invitation_becomes_an_application_once_a_list_is_imported(app, staff):
     (code,) = issue_codes(staff, 1)
+    residents = count_residents(app)
+    assert (
+        open_browser(app).submit("/join", code=code, name="蒋二", household="9栋901").path == "/join/status"
+    )
+    assert count_residents(app) == residents
+    assert "已用1个，未用0个" in staff.get(f"/c/{PLACE}/invitations").text
+
+
+def test_bulk_refusal_keeps_rivals_until_the_entered_application_is_decided(app, staff):
+    owners = [apply(app, *resident)[0] for resident in LISTED[:2]]
+    lines = [apply(app, "刘芳", "6栋302")[1], apply(app, "胖哥", "5-101")[1]]
+    paste(staff, lines)
+    staff.submit(WAITING, "/clear")
+    assert all('id="chat-line"' in owner.get("/join/status").text for owner in owners)
+    assert not paste(staff, lines).form("/confirm").values.get("chosen")
+    confirm_one(staff, lines[0])
+    staff.submit(WAITING, "/clear")
+    assert "未收到您的核对号" in owners[0].get("/join/status").text
+
+
+def test_admission_under_another_name_is_warned_of_and_marked_with_both_names(app, staff):
+    _, line = apply(app, "胖哥", "6-302")
+    assert "请先向该居民本人核实" in paste(staff, [line]).text
+    assert (
+        "请先向该居民本人核实" in staff.get(re.search(rf"{WAITING}/[\w-]+", staff.get(WAITING).text)[0]).text
+    )
+    page = paste(staff, [line])
+    staff.submit(page, "/confirm", **{name: answers[0] for name, answers in list_questions(page).items()})
+    admit(app, staff, "張明", "5栋101")
+    page = activate(app, "李监").get(f"/c/{PLACE}/admissions")
+    marked = re.search(r'data-mark="other_name".*?</details>', page.text, re.DOTALL)[0]
+    assert re.findall(r"(\w)\*\*", marked) == ["刘", "胖"]
+
+
+def test_building_in_which_nobody_is_listed_is_pointed_out(app, staff):
+    assert "没有这栋楼" in paste(staff, [apply(app, "马小军", "8栋101")[1]]).text
+    assert "没有这栋楼" not in paste(staff, [apply(app, "何苗", "六号楼901")[1]]).text
+
+
+def test_used_invitation_is_useless_to_anybody_else(app):
+    (code,) = issue_codes(run_wizard(app), 1)
     holder, other = open_browser(app), open_browser(app)
     holder.submit("/join", code=code, name="何苗", household="9栋901")
     assert other.submit("/activate", code=code).path == "/join"
@@ -267,15 +317,23 @@ def test_audit_trail_names_applicants_as_residents(app, staff):
     assert {row.act for row in rows} <= WORDS.keys()
 
 
-def test_interrupted_invitation_continues_at_the_password(app, staff):
+def test_interrupted_invitation_continues_only_in_its_browser_until_staff_confirm_another(app):
+    staff = run_wizard(app)
     (code,) = issue_codes(staff, 1)
-    for _ in range(2):
-        page = open_browser(app).submit("/join", code=code, name="何苗", household="9栋901")
-        assert page.path == "/activate/password"
+    details = {"code": code, "name": "何苗", "household": "9栋901"}
+    first, second = open_browser(app), open_browser(app)
+    first.submit("/join", **details)
+    page = second.submit("/join", **details)
+    assert "已在另一个浏览器中使用" in page.text
+    assert not is_signed_in(second)
+    assert first.submit("/join", **details).path == "/activate/password"
+    confirm(staff, [read_chat_line(page)])
+    assert is_signed_in(second)
+    assert post_refused(first, "/join", details) == "invitation_invalid"
 
 
-def test_helping_a_neighbour_never_enrols_the_helper(app, staff):
-    (code,) = issue_codes(staff, 1)
+def test_helping_a_neighbour_never_enrols_the_helper(app):
+    (code,) = issue_codes(run_wizard(app), 1)
     member = activate(app, "周四")
     neighbour = {"code": code, "name": "郑奶奶", "household": "8栋101"}
     assert post_refused(member, "/join", neighbour) == "signed_in_already"
