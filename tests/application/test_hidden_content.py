@@ -110,6 +110,7 @@ def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
     client = app.test_client()
     client.inspect = False
     client.post("/sign-in", data={"login": "resident50", "password": PASSWORD, "next": ""})
+    hidden.pop(HIDDEN, None)  # a post that the seed had hidden already reads as the placeholder
     found = []
     for path in sorted(paths):
         body = unpacked(client.get(path).data)

@@ -56,6 +56,7 @@ MORE = {
         ),
         48,
     ),  # with the project's red flags
+    "people.person_request": 13,  # also asks whether it came from the joining link
     "projects.contractor": 14,  # with its exceptions
     **dict.fromkeys(("bank.order", "bank.new_order"), 48),
     "audits.show_flag": 28,
