@@ -38,7 +38,6 @@ _STEPS_ON_THE_WAY = (
     "proposal.show_similar",
     "proposal.second",
     "proposal.skip_seconding",
-    "proposal.screen_in",
 )
 _NOT_DISOWNABLE = Refusal(
     "not_disownable", N_("该事项不是找回账号前以您的名义办理的，或您已作过声明。"), N_("请刷新页面后再试。")

@@ -45,6 +45,11 @@ class BrowserVisitor(Visitor):
             form.locator(f'[name="{name}"]').set_input_files(
                 {"name": filename, "mimeType": media_type, "buffer": content}
             )
+        if action == "/second":  # the page updates in place
+            button.click()
+            self.tab.locator("[data-seconded]").wait_for()
+            self.posts.append((self.name, urlsplit(wanted.action).path))
+            return Page(self.tab.url, 200, self.tab.content())
         page = self.click(button)
         confirm = self.tab.locator(f'form:has([name="{SEEN}"]) button[type=submit]')
         return self.click(confirm.first) if confirm.count() else page

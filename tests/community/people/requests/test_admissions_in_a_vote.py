@@ -76,4 +76,4 @@ def test_applicants_are_due_in_time_for_a_vote_and_doubtful_admissions_are_marke
     approver.submit("/join/status", password=PASSWORD)
     review = approver.get("/account/review")
     assert review.form(names=frozenset({"entry"}))
-    assert "提案初审通过" not in review.text
+    assert "提案初审通过" in review.text  # their own decision
