@@ -35,6 +35,8 @@ class BrowserVisitor(Visitor):
         wanted = page.form(action, frozenset(fields) | frozenset(files or ()))
         form = self.tab.locator("form").nth(page.forms.index(wanted))
         button = form.locator("button[type=submit]:visible").first
+        if "remember" in wanted.offered:
+            form.locator('[name="remember"]').set_checked("remember" in wanted.values)
         for name, value in fields.items():
             control = form.locator(f'[name="{name}"]')
             if control.first.get_attribute("type") == "submit":
