@@ -10,6 +10,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 from micro_projects.community.people.models import RollEntry
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.proposals.proposal.models import (
     Proposal,
     Second,
@@ -59,18 +60,22 @@ def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
 
 
 def find_assisted_second(proposal_id: int, person_id: int) -> Second | None:
-    """Return the second that a worker entered in a resident's name, or any that they disowned."""
+    """Return the second that a worker entered in a resident's name, or any that they disowned.
+
+    An author has none: the one that a merge ended must not be given again.
+    """
     query = select(Second).join(RollEntry, RollEntry.id == Second.entry_id)
     query = query.where(Second.proposal_id == proposal_id, RollEntry.person_id == person_id)
+    query = query.where(RollEntry.person_id.not_in(select_authors(proposal_id)))
     return db.session.scalar(query.where(Second.by_staff | Second.disowned_at.is_not(None)))
 
 
 def select_assisted_count(*, disowned: bool) -> ScalarSelect[int]:
-    """Build the count of a `Proposal`'s disowned seconds, or else of the standing ones that workers entered."""
-    matches = Second.disowned_at.is_not(None) if disowned else Second.by_staff & Second.disowned_at.is_(None)
+    """Build the count of a `Proposal`'s seconds that workers entered, and that were or were not disowned."""
+    matches = Second.disowned_at.is_not(None) if disowned else Second.disowned_at.is_(None)
     return (
         select(func.count())
-        .where(Second.proposal_id == Proposal.id, matches)
+        .where(Second.proposal_id == Proposal.id, Second.by_staff, matches)
         .correlate(Proposal)
         .scalar_subquery()
     )

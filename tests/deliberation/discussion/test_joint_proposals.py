@@ -100,6 +100,7 @@ def test_no_author_supports_their_joint_proposal(story: Story, pair: tuple[Propo
         give_second(story, pair[0], "resident02", "own")
     merge(story, *pair)
     assert read_second(story, pair[0], "resident02") == ""
+    assert "并非本人意愿" not in Objecting(story).sees("", f"/proposals/{pair[0].code}")
     assert list(integrity.seconds()) == []
 
 
