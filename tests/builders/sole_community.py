@@ -61,9 +61,9 @@ def issue_codes(staff, count):
     return re.findall(r'translate="no">([0-9A-Z-]{14})<', page.text)
 
 
-def join(app, code, name, household):
-    """Return the browser of a resident who has joined with an invitation code."""
+def join(app, code, name, household, **account):
+    """Return the browser of a resident who has joined with an invitation code. `account` may give their login."""
     browser = open_browser(app)
     page = browser.submit("/register", code=code, name=name, household=household, adult="y")
-    browser.submit(page, password=PASSWORD)
+    browser.submit(page, password=PASSWORD, **account)
     return browser

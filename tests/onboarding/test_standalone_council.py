@@ -36,7 +36,8 @@ class Council(Town):
         self.people |= {f"member{n}": browsers[MEMBERS[n % len(MEMBERS)]] for n in range(1, 10)}
         codes = issue_codes(self.people["worker"], 3)
         self.residents = [
-            join(app, code, f"郑居{'民安平宁康乐'[n - 1]}", f"5栋{n}01") for n, code in enumerate(codes, 1)
+            join(app, code, f"郑居{'民安平宁康乐'[n - 1]}", f"5栋{n}01", login=f"resident{n}")
+            for n, code in enumerate(codes, 1)
         ]
 
     def wait(self, days):

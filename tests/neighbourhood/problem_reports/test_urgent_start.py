@@ -13,7 +13,7 @@ from sqlalchemy.exc import IntegrityError
 from builders.objections import Objecting, latest_notice
 from builders.projects import SUPERVISOR
 from builders.purchases import ProjectForms, make_uploads
-from builders.sole_community import PLACE
+from builders.sole_community import PASSWORD, PLACE
 from micro_projects.cycles.presets import PRESETS
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.pictures import illustrate
@@ -113,6 +113,7 @@ def test_standalone_council_authorises_repair_the_same_day_and_pays_it(app, cloc
     }
     fields = {f"receipts-0-{name}": value for name, value in receipt.items()}
     worker.submit(f"{project}/purchase", "/purchase", files, text="当天修好。", declared="y", **fields)
+    supervisor.submit("/sign-in", login="resident2", password=PASSWORD)  # a role ends a remembered sign-in
     checklist = supervisor.get(f"{project}/acceptance/cosign")
     supervisor.submit(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
     officer.submit(f"{project}/acceptance/accept", "/accept", maintainer="物业服务处", signed_by="经理")
