@@ -18,6 +18,7 @@ from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 VOLUNTEER, RATE, REPORT = "报名做监督员", "评价这个项目", "反映问题"
+SHARE = "转发给邻居"
 
 
 def read_texts(works, xpath, who=""):
@@ -60,13 +61,13 @@ def test_home_page_names_the_project_on_notice(works):
 
 def test_rating_is_offered_until_the_reader_has_answered(inside, clock, founded):
     works = settled(inside, clock, founded)
-    assert list_buttons(works) == [REPORT]
+    assert list_buttons(works) == [REPORT, SHARE]
     works.evaluating()
-    assert list_buttons(works) == list_buttons(works, "resident05") == [RATE, REPORT]
+    assert list_buttons(works) == list_buttons(works, "resident05") == [RATE, REPORT, SHARE]
     Visits(inside, clock).sends(
         "resident05", f"/projects/{works.code}/evaluate", solved="yes", satisfaction="5"
     )
-    assert list_buttons(works, "resident05") == [REPORT]
+    assert list_buttons(works, "resident05") == [REPORT, SHARE]
 
 
 def test_a_service_is_described_without_the_words_of_a_building_site(works):
