@@ -238,9 +238,8 @@ def reveal_account(by: Actor, whose: queries.ContractorInArea, now: datetime) ->
     require_untied(by.id, whose.firm.id, now)
     confirmed = queries.live_accounts(contractor=whose.firm.id).get("confirmed")
     account = require_found(confirmed, WRONG_STATE)
-    if (
-        whose.firm.kind == "staff"
-    ):  # another payer's account is under the claimant's key, which outlives theirs
+    # Another payer's account is encrypted under the claimant's key, which outlives the payer's own.
+    if whose.firm.kind == "staff":
         require(people_queries.key_of(whose.firm.person_id), refusals.NUMBER_LOST, tail=account.tail)
     wrapped = require_found(people_queries.key_of(account.person_id), refusals.NUMBER_LOST, tail=account.tail)
     audit_trail.write_audit_entry(
