@@ -110,7 +110,8 @@ def find_losses(posts: Sequence[MarkedPost], before: Reading, after: Reading) ->
             yield f"no page of {post.path} shows {label}"
         is_echoed = any(other.mark == post.mark and other.is_removed for other in posts)
         for path, marks in before.marks.items():
-            if is_echoed and path.endswith("/comments"):  # only the hidden comment had it
+            # Only the hidden comment had it: a corrected title has no mark.
+            if is_echoed and (path.endswith("/comments") or path.startswith("/words/on/")):
                 continue
             expected = marks[post.mark] if path == _INBOX else min(marks[post.mark], 1)
             if after.marks[path][post.mark] < expected and not _MAY_LOSE_TEXT.search(path):
