@@ -11,9 +11,10 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.masks import deadlines, queries, signed_parts
+from micro_projects.disclosure.masks import corrected_texts, deadlines, queries, signed_parts
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.rules import HIDDEN
+from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions.models import Redaction
@@ -67,12 +68,22 @@ def file_requests(by: Actor, cause: str, ground: str, reference: str, now: datet
     mask, place = load_mask(cause)
     permit(by, "redaction.request", place.id, place.path)
     parts = signed_parts.find_signed_copies(cause)
-    requests = redaction_actions.request_together(by, parts, cause, ground, reference, now)
+    passages = _list_hidden_passages(cause)
+    requests = redaction_actions.request_together(by, parts, cause, ground, reference, now, passages=passages)
     require(requests, ASKED_ALREADY)
     waiting = redaction_queries.list_waiting(parts)
     if all(redaction and redaction.cause == cause for redaction in waiting):
         mask.pending_ground = None
     return requests[0]
+
+
+def _list_hidden_passages(cause: str) -> set[str]:
+    """Return the texts and captions that are hidden for a cause, as written and as corrected."""
+    sources = Sources()
+    passages = set(filter(None, queries.list_originals(cause)))
+    for mask in queries.list_masks(cause):
+        passages.update(text for _column, text in corrected_texts.list_wordings(mask, sources))
+    return passages
 
 
 def leave_in_log(by: Actor, cause: str, now: datetime) -> None:

@@ -72,17 +72,24 @@ def request(
 
 
 def request_together(
-    by: Actor, parts: Mapping[LogEntry, set[str]], cause: str, ground: str, reference: str, now: datetime
+    by: Actor,
+    parts: Mapping[LogEntry, set[str]],
+    cause: str,
+    ground: str,
+    reference: str,
+    now: datetime,
+    *,
+    passages: Collection[str] | None = None,
 ) -> list[Redaction]:
     """Request the redaction of parts of several entries, to be confirmed in one step; return the requests.
 
-    Entries that already have a pending request are left out.
+    Entries that already have a pending request are left out. `passages` is the hidden text, if there is any.
     """
     wanted = dict(parts)
     corrected = load_corrected_subjects({entry.place_id for entry in parts})
     for entry, names in parts.items():
         if entry.subject_id in corrected or any(name.startswith("said-") for name in names):
-            for correction, repeated in find_in_corrections(entry, names).items():
+            for correction, repeated in find_in_corrections(entry, names, passages).items():
                 wanted[correction] = wanted.get(correction, set()) | repeated
     entries = sorted(wanted, key=lambda entry: (entry.log_id, entry.index))
     waiting = queries.list_waiting(entries)

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.disclosure.corrections.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.disclosure.masks.rules import contains_copy, iter_part_owners
+from micro_projects.disclosure.masks.rules import contains_copy, iter_part_owners, strip_final_stop
 from micro_projects.disclosure.redactions import queries
 from micro_projects.extensions import db
 
@@ -23,15 +23,21 @@ def load_corrected_subjects(place_ids: Collection[int]) -> set[int | None]:
     )
 
 
-def find_in_corrections(entry: LogEntry, names: Collection[str]) -> dict[LogEntry, set[str]]:
+def find_in_corrections(
+    entry: LogEntry, names: Collection[str], passages: Collection[str] | None = None
+) -> dict[LogEntry, set[str]]:
     """Return the parts of other corrections that repeat these parts of an entry.
 
     The result of a clerical correction says the same as the original, so it counts too. That of a material one does
     not: it may be the very correction that took a name out.
+
+    `passages` is the hidden text, if that is why the parts are redacted. A shared part also quotes other records,
+    whose corrections must stay.
     """
     texts = _load_texts(entry)
     owners = dict(iter_part_owners(json.loads(texts.get("facts", "{}")), ""))
     redacted = [texts[name] for name in names if name in texts]
+    repeated: list[str] = []
     query = select(LogEntry).where(
         LogEntry.kind == ENTRY_KIND,
         LogEntry.place_id == entry.place_id,
@@ -45,11 +51,20 @@ def find_in_corrections(entry: LogEntry, names: Collection[str]) -> dict[LogEntr
         for change in facts.get("changes", ()) if correction is not entry else ():
             values = (change["old_value"], change["new_value"])
             pair = {value["part"] for value in values if isinstance(value, dict)} & parts.keys()
-            same = {name for name in pair if any(contains_copy(text, parts[name]) for text in redacted)}
+            same = {name for name in pair if _is_copy(parts[name], redacted, passages)}
+            same |= {name for name in pair if _is_copy(parts[name], repeated, None)}
             if same:
                 found.setdefault(correction, set()).update(pair if facts["clerical"] else same)
-                redacted += [parts[name] for name in found[correction]]
+                repeated += [parts[name] for name in found[correction]]
     return found
+
+
+def _is_copy(value: str, texts: Collection[str], passages: Collection[str] | None) -> bool:
+    """Return whether one of the texts contains a corrected value, which overlaps any given passages."""
+    is_related = passages is None or any(
+        strip_final_stop(passage) in value or strip_final_stop(value) in passage for passage in passages
+    )
+    return is_related and any(contains_copy(text, value) for text in texts)
 
 
 def _load_texts(entry: LogEntry) -> dict[str, str]:

@@ -1,5 +1,7 @@
 """Hiding covers the wordings that corrections gave a text, and no other record's."""
 
+from dataclasses import replace
+
 import pytest
 from sqlalchemy import select
 
@@ -68,6 +70,27 @@ def test_a_proposals_corrected_wordings_are_hidden_with_it_alone(batch, forms, t
     db.session.rollback()
     forms.sign_in("district").submit(f"/redactions/{db.session.scalar(select(Redaction.code))}", "/confirm")
     assert list_shown() == []
+    forms.assert_sound(tmp_path)
+
+
+def test_redacting_a_proposal_spares_the_former_title_of_another_in_the_same_notice(batch, forms, tmp_path):
+    kept = batch.review()
+    hidden = batch.review(replace(TEA, title="王某家门口的象棋赛"), "resident02")
+    batch.close_window()
+    batch.clear_notice(kept, "D1")
+    batch.meet_conditions(kept, hidden)
+    batch.carry_all()
+    batch.clear_notice(kept, "D2")
+    batch.carry_all()
+    forms.correct("worker1", kept.code, "title", {"title": "长者茶画会"})
+    history = f"/corrections/{latest_notice(kept, 'D2').code}"
+    hide(forms, f"proposal.{hidden.id}")
+    db.session.rollback()
+    forms.sign_in("district").submit(f"/redactions/{db.session.scalar(select(Redaction.code))}", "/confirm")
+    assert TEA.title in forms.read(history).text
+    notice = forms.read(f"/notices/{latest_notice(kept, 'D3').code}").text
+    assert TEA.title in notice
+    assert "王某" not in notice
     forms.assert_sound(tmp_path)
 
 
