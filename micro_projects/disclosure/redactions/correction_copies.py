@@ -60,7 +60,7 @@ def find_in_corrections(
 
 
 def _is_copy(value: str, texts: Collection[str], passages: Collection[str] | None) -> bool:
-    """Return whether one of the texts contains a corrected value, which overlaps any given passages."""
+    """Return whether one of `texts` contains `value`. If `passages` is given, `value` must also overlap one."""
     is_related = passages is None or any(
         strip_final_stop(passage) in value or strip_final_stop(value) in passage for passage in passages
     )
