@@ -20,7 +20,6 @@ from flask import Flask, current_app, g, redirect, request
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from itsdangerous import BadSignature, URLSafeTimedSerializer
-from werkzeug.exceptions import HTTPException
 
 from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.refusal import N_, Refusal, Refused
@@ -29,13 +28,13 @@ from micro_projects.web.access import View
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE, reject_duplicate
 from micro_projects.web.pending_disclosure import PublicPage, WouldPublish
-from micro_projects.web.security import came_from, if_a_page, referring_path, same_site
+from micro_projects.web.security import FORM_PAGE_FIELD, referring_path, same_site
 from micro_projects.web.transactions import begin_write
 
 # Field names on the preview page: the digest, the back button and the originating URL.
 SEEN = "preview-seen"
 BACK = "preview-back"
-FROM = "preview-from"
+FROM = FORM_PAGE_FIELD
 WANTED = "preview-wanted"
 """Name of the button that asks for a preview where it is optional."""
 ASK = "ask-first"
@@ -272,25 +271,9 @@ def _get_person_id() -> str | None:
 # Preview page
 
 
-def _find_page_to_reopen() -> str:
-    """Return the address to open after a change of language or print size: this page's if it has a GET, else that of
-    the form behind it, else the home page's.
-    """
-    here = request.full_path.rstrip("?")
-    if request.method != "POST" or if_a_page(here):
-        return here
-    if not 0 < (request.content_length or 0) <= 32 * 1024:  # a view may have refused this body unread
-        return came_from() or "/"
-    try:
-        return came_from() or if_a_page(same_site(request.form.get(FROM), "/")) or "/"
-    except HTTPException:  # the page is reporting a body that cannot be read
-        return "/"
-
-
 def init(app: Flask) -> None:
     """Register error handlers: `PreviewRequired` renders the preview, and `GoBack` redirects to the form."""
     app.add_template_filter(label_preview, "previewed")
-    app.add_template_global(_find_page_to_reopen, "find_page_to_reopen")
 
     @app.errorhandler(PreviewRequired)
     def unseen(error: PreviewRequired) -> ResponseReturnValue:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from flask import Flask, abort, current_app, request
+from flask import Flask, abort, current_app, g, request
 from werkzeug.datastructures import ImmutableMultiDict, MultiDict
 
 View = TypeVar("View", bound=Callable[..., Any])
@@ -31,6 +31,7 @@ def _remove_nul() -> None:
     view = current_app.view_functions.get(request.endpoint or "")
     if view is not None and not getattr(view, "reads_raw_body", False):
         request.form = _strip_nul(request.form)
+        g.parsed_form = request.form
 
 
 def _strip_nul(values: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:

@@ -10,6 +10,8 @@ from werkzeug.exceptions import BadRequest
 
 from micro_projects.kernel.hostnames import host_of
 
+FORM_PAGE_FIELD = "preview-from"
+"""Name of the field in which a preview carries the address of the form behind it."""
 _POLICY = (
     "default-src 'none'; script-src 'self' 'nonce-{nonce}'; style-src 'self'; img-src 'self' data:; "
     "font-src 'self'; connect-src 'self'; form-action {forms}; frame-ancestors 'none'; base-uri 'none'; "
@@ -94,8 +96,11 @@ def came_from() -> str:
 
 
 def find_form_page() -> str:
-    """Return the path of the submitting page if this request's own address cannot be opened with GET, else ""."""
-    return came_from() if request.method == "POST" and not if_a_page(request.path) else ""
+    """Return "" if this request's own address can be opened with GET; else its form's page, or else the home page."""
+    if request.method != "POST" or if_a_page(request.path):
+        return ""
+    carried = g.get("parsed_form", {}).get(FORM_PAGE_FIELD)  # `request.form` would read a refused body
+    return came_from() or if_a_page(same_site(carried, "/")) or "/"
 
 
 def if_a_page(path: str) -> str:

@@ -124,7 +124,7 @@ def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
         "lang": lang,
         "large_print": large,
         "request": SimpleNamespace(full_path="/gallery?"),
-        "find_page_to_reopen": lambda: "/gallery",
+        "find_form_page": lambda: "",
         "g": SimpleNamespace(has_text_limit=False),
         "demo": True,
         "today": date(2026, 11, 24),
