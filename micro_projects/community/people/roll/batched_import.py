@@ -20,6 +20,7 @@ from micro_projects.community.people.roll import (
     change_detection,
     import_actions,
     import_encryption,
+    resident_rules,
 )
 from micro_projects.community.people.roll.import_comparison import Renewal
 from micro_projects.community.people.roll.import_encryption import PreparedImport, StagedEntries
@@ -39,9 +40,8 @@ LOT = 100
 """People written per transaction of a staged import."""
 ALONE = timedelta(minutes=3)
 """Inactivity after which an import's process is presumed dead."""
-# `removed_reason` of staged entries (followed by the import's code), and of abandoned ones.
-WAITING = "正在导入 "  # zh only
-LEFT = "没有导入"  # zh only
+WAITING = resident_rules.STAGED
+LEFT = resident_rules.ABANDONED
 
 T = TypeVar("T")
 

@@ -17,6 +17,7 @@ ACTS = (
     "people.join",
     "people.mend_resident",
     "people.remove_from_roll",
+    "people.restore_entry",
 )
 
 

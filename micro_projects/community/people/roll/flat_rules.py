@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections import Counter, defaultdict
 from collections.abc import Iterable
+from dataclasses import dataclass
 from enum import Enum
 from functools import lru_cache
+from itertools import accumulate, combinations
 
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.tables.cell_types import compact, says_none
 
 _DIGITS = str.maketrans("零〇一幺二两三四五六七八九", "0011223456789")  # zh only
@@ -14,20 +18,36 @@ _UNITS = {"十": 10, "百": 100}  # zh only
 _NUMERALS = "[零〇一幺二两三四五六七八九十百]{1,6}"  # zh only
 # Numerals count only where a number is expected, so that 三里屯 stays a name.
 _CHINESE_NUMBER = re.compile(
-    f"{_NUMERALS}(?=[号栋幢座楼层室房门期区#-]|单元)|(?:(?<=[栋幢座楼层元-])|^){_NUMERALS}$"  # zh only
+    f"{_NUMERALS}(?=[号栋幢座楼层室房门期区巷弄排组#-]|单元)|(?:(?<=[栋幢座楼层元-])|^){_NUMERALS}$"  # zh only
 )
-_OTHER_CHARS = str.maketrans("棟號樓層單區/_", "栋号楼层单区--")  # zh only
-_GAP = re.compile(r"(?<=\d)\s+(?=\d)")
-_SEPARATORS = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
-_STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
+_ROMAN = {ord(numeral): str(value) for value, numeral in enumerate("ⅠⅡⅢⅣⅤⅥⅦⅧⅨⅩ", 1)}
+_OTHER_CHARS = str.maketrans("/_", "--")
+_GAP = re.compile(r"(?<=\d)(?:\s+|[.．、·])(?=\d)")  # zh only
+_REMARK = re.compile(r"(?<=[0-9室房号])\(?(?:业主|户主|[租住]户|租客|自住|出租)\)?$")  # zh only
+_DOOR_FIRST = re.compile(r"([0-9]+[室房]),?(.+(?:[栋幢座]|号楼|单元))")  # zh only
+_STAIRCASE_LAST = re.compile(r"([0-9]+[室房号]?)\(([0-9A-Z]+单元)\)$")  # zh only
+_BASEMENT = re.compile(
+    "地下(?=[0-9])|(?:^([^-]*[栋幢座楼元])|(?<=-))-(?=1(?:[0-9]{2}[室房号]?$|层))"
+)  # zh only
+_SEPARATORS = re.compile("(?:号楼|#楼|[栋幢座#-]|(?<=[0-9])[弄号](?=[0-9]))+")  # zh only
+_STAIRCASE = re.compile("([-楼][0-9A-Z]+)(?:单元|[门梯](?=-?[0-9]))-?")  # zh only
+_LETTERED_BUILDING = re.compile("(?<![0-9A-Z负-])([A-Z])(?=[0-9]+[室房号]?$)")  # zh only
 _REPEATED_FLOOR = re.compile(r"(?<=-)([0-9]{1,2})[楼层]-?(?=0?\1[0-9]{2}(?![0-9]))")  # zh only
-_REDUNDANT_CHARS = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
-_FLOOR_AND_DOOR = re.compile("([0-9]{1,2})[楼层]-?([0-9]{1,2})(?![0-9])")  # zh only
+_REDUNDANT_CHARS = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房号]$|-$")  # zh only
+_FLOOR_AND_DOOR = re.compile(
+    "(?<![0-9])([0-9]{1,2})[楼层]-?([0-9]{1,2})(?![0-9])|(?<=-)([0-9]{1,2})-([0-9]{1,2})$"  # zh only
+)
+_DOOR = re.compile(
+    r"(?:(?<=[栋幢座楼元门#-])\d{1,2}(?:[楼层F]-?(?:\d+|(?=\D))|-\d{1,2})|[A-Za-z]?(?<!\d)\d+)"  # zh only
+    r"[A-Za-z]?[^\d栋幢座元]{0,4}$"  # zh only
+)
 _BUILDING = re.compile("(?<![0-9A-Z])0*([0-9A-Z]+)(?:号楼|#楼|[栋幢座])")  # zh only
 _PARTS = re.compile("[0-9]+|[A-Z]+")
 _LETTERS_IN_NUMBER = re.compile("(?<=[0-9])[OIL]+|[OIL]+(?=[0-9])")
 _LOOKALIKES = str.maketrans("OIL", "011")
 _NOT_PLACE_NAME = re.compile(r"[\W0-9A-Z号楼层室房门户梯第]|单元|小区|花园")  # zh only
+_MOST_PARTS = 7
+_FLATS_IN_BUILDING = 5
 
 
 class FlatMatch(Enum):
@@ -72,17 +92,98 @@ def read_building(flat: str) -> str:
     return parts[0] if len(parts) > 1 else ""
 
 
+@dataclass(frozen=True, slots=True)
+class FlatParts:
+    """A flat as written, divided before its floor or door."""
+
+    building: str
+    """Everything before the door, such as estate, building and unit; empty if the flat names none."""
+    door: str
+
+
+def split_flat(flat: str) -> FlatParts:
+    """Divide ``6栋2单元302`` into ``6栋2单元`` and ``302``, and ``6-2-302`` into ``6-2`` and ``302``."""  # zh only
+    door = _DOOR.search(flat)
+    if door is None:
+        return FlatParts("", flat)
+    start = door.start()
+    if door[0][0].isalpha() and not flat[:start].strip():  # A1203
+        start += 1
+    return FlatParts(flat[:start].rstrip(" -"), flat[start:])
+
+
+def join_flat(building: str, door: str) -> str:
+    """Return the flat with this door in this building. A door that already names the building is kept."""
+    prefix = folded(building).removesuffix("单元")  # zh only
+    if not prefix or re.match(re.escape(prefix) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).*[0-9]{3}", folded(door)):
+        return door
+    return f"{building}-{door}" if _PARTS.fullmatch(building[-1].upper()) else building + door
+
+
 def find_alike_flats(flat: str, others: Iterable[str]) -> list[str]:
-    """Return those of many flats that are the same as this one or possibly so."""
-    digits = _list_digits(flat)
-    # comparing digits first is much cheaper, and rules out nearly all
-    near = (other for other in others if _are_nested(digits, _list_digits(other)))
-    return [other for other in near if compare_flats(flat, other) is not FlatMatch.DIFFERENT]
+    """Return those of a few flats that are the same as this one or possibly so. For many, use `FlatIndex`."""
+    return [other for other in others if compare_flats(flat, other) is not FlatMatch.DIFFERENT]
 
 
-@lru_cache(maxsize=16384)
-def _list_digits(flat: str) -> list[str]:
-    return re.findall("[1-9]", _replace_lookalikes(folded(flat)))
+class FlatIndex:
+    """Flats by their numbers, so that a search compares only those that share them.
+
+    A flat without a number is found only by another such flat, and an empty one never.
+    """
+
+    def __init__(self, flats: Iterable[str]) -> None:
+        """Index these flats; repeats are ignored."""
+        self._order = {flat: position for position, flat in enumerate(dict.fromkeys(flats))}
+        self._by_part: defaultdict[str, set[str]] = defaultdict(set)
+        self._by_whole: defaultdict[str, set[str]] = defaultdict(set)
+        for flat in self._order:
+            for parts in _list_index_readings(flat):
+                self._by_whole["".join(parts)].add(flat)
+                for part in parts:
+                    self._by_part[part].add(flat)
+
+    def find_alike(self, flat: str) -> list[str]:
+        """Return the flats that are the same as this one, then those that possibly are, each in the given order."""
+        near: set[str] = set()
+        for parts in _list_index_readings(flat):
+            near |= set.intersection(*sorted((self._by_part.get(part, set()) for part in parts), key=len))
+            for count in range(1, len(parts) + 1):
+                for fewer in combinations(parts, count):
+                    near.update(self._by_whole.get("".join(fewer), ()))
+        alike = find_alike_flats(flat, near)
+        return sorted(alike, key=lambda other: (folded(other) != folded(flat), self._order[other]))
+
+
+def _list_index_readings(flat: str) -> list[list[str]]:
+    """Return a flat's `_list_readings`, also with digits for letters that look like them, or else its characters."""
+    spelling = "" if says_none(flat) else folded(flat)
+    readings = [
+        parts for written in {spelling, _replace_lookalikes(spelling)} for parts in _list_readings(written)
+    ]
+    return [parts[-_MOST_PARTS:] for reading in readings if (parts := reading or list(spelling))]
+
+
+def pair_alike_flats(flats: Iterable[str]) -> list[tuple[str, str]]:
+    """Return the pairs among a roll's flats that may be one flat, the more usual spelling first.
+
+    Two flats of well-filled buildings are paired only if they begin and end alike: ``1-1-101`` is not ``11-101``.
+    """
+    buildings = {flat: folded(split_flat(flat).building) for flat in flats if _PARTS.search(folded(flat))}
+    sizes = Counter(buildings.values())
+    index = FlatIndex(buildings)
+    rank = {flat: (-sizes[building], place) for place, (flat, building) in enumerate(buildings.items())}
+    return [
+        (other, flat)
+        for flat in buildings
+        for other in index.find_alike(flat)
+        if rank[other] < rank[flat]
+        and (sizes[buildings[flat]] < _FLATS_IN_BUILDING or _read_ends(flat) == _read_ends(other))
+    ]
+
+
+def _read_ends(flat: str) -> tuple[str, str]:
+    parts = _PARTS.findall(folded(flat))
+    return parts[0], parts[-1]
 
 
 @lru_cache(maxsize=4096)
@@ -91,13 +192,18 @@ def folded(household: str) -> str:
     if household.isascii() and household.isdigit():  # 0101 may be a serial number while 101 is a door
         return household
     flat = _STAIRCASE.sub(r"\1-", _SEPARATORS.sub("-", _normalize(household)))
-    return _REDUNDANT_CHARS.sub("", _REPEATED_FLOOR.sub("", flat))
+    return _REDUNDANT_CHARS.sub("", _REPEATED_FLOOR.sub("", _LETTERED_BUILDING.sub(r"\1-", flat)))
 
 
+@lru_cache(maxsize=4096)
 def _normalize(flat: str) -> str:
-    """Return a flat in half-width upper case, with Arabic numerals and without spaces."""
-    flat = compact(_GAP.sub("-", flat)).upper().translate(_OTHER_CHARS)
-    return _CHINESE_NUMBER.sub(lambda number: _convert_numerals(number[0]), flat)
+    """Return a flat in simplified half-width upper case, with Arabic numerals, from the building down to the door."""
+    flat = compact(_GAP.sub("-", to_simplified(flat).translate(_ROMAN))).upper().translate(_OTHER_CHARS)
+    flat = _CHINESE_NUMBER.sub(lambda number: _convert_numerals(number[0]), flat)
+    flat = _STAIRCASE_LAST.sub(r"\2\1", _REMARK.sub("", flat))
+    if reversed_flat := _DOOR_FIRST.fullmatch(flat):
+        flat = reversed_flat[2] + reversed_flat[1]
+    return _BASEMENT.sub(r"\1负", flat)  # zh only
 
 
 def _convert_numerals(numerals: str) -> str:
@@ -112,15 +218,21 @@ def _convert_numerals(numerals: str) -> str:
 def _may_have_same_numbers(one: str, other: str) -> bool:
     """Return whether two canonical flats differ only by omitted parts or separators."""
     return any(
-        _are_nested(parts, other_parts) or "".join(parts) == "".join(other_parts)
+        _are_nested(parts, other_parts) or _are_run_together(parts, other_parts)
         for parts in _list_readings(one)
         for other_parts in _list_readings(other)
     )
 
 
+def _are_run_together(parts: list[str], other_parts: list[str]) -> bool:
+    """Return whether one flat is the other without some separators, which ``1-1101`` and ``11-101`` are not."""
+    ends, other_ends = (set(accumulate(map(len, each))) for each in (parts, other_parts))
+    return "".join(parts) == "".join(other_parts) and (ends <= other_ends or other_ends <= ends)
+
+
 def _list_readings(flat: str) -> list[list[str]]:
     """Return a flat's numbers and letters as written, and with a floor and its door joined into one number."""
-    joined = _FLOOR_AND_DOOR.sub(lambda found: found[1] + found[2].zfill(2), flat)
+    joined = _FLOOR_AND_DOOR.sub(lambda found: (found[1] or found[3]) + (found[2] or found[4]).zfill(2), flat)
     return [[part.lstrip("0") or "0" for part in _PARTS.findall(reading)] for reading in {flat, joined}]
 
 

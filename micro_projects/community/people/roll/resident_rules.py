@@ -17,6 +17,12 @@ WHY_NUMBER = {
 """Reasons for correcting an ID number; the audit trail stores the code."""
 REASONS = (N_("迁出本社区"), N_("去世"), N_("重复登记"))
 """Suggested reasons for removal from the roll."""
+MERGED = N_("重复登记，已合并")
+"""The reason for removing a duplicate that was merged into another person."""
+STAGED = "正在导入 "  # zh only
+"""The start of the `removed_reason` of entries that a large import has not activated yet."""
+ABANDONED = "没有导入"  # zh only
+"""The `removed_reason` of staged entries whose import failed."""
 DIED = re.compile(
     r"(本人)?(已经?|因病)?(去世|死亡|过世|逝世|病故|身故)了?。?|已故|(died|dead|deceased)\.?",  # zh only
     re.IGNORECASE,
@@ -33,6 +39,16 @@ ON_ANOTHER_ROLL = Refusal(
     "on_another_roll",
     N_("该居民仍在%(place)s名册中，每人只能列入一个社区的名册。"),
     N_("请先联系%(place)s将其移出，再列入本社区名册。"),
+)
+NOT_RESTORABLE = Refusal(
+    "not_restorable",
+    N_("该记录无法恢复：此人已在名册中，或记录已合并、已清除。"),
+    N_("请刷新页面后核对名册。"),
+)
+DEATH_ON_RECORD = Refusal(
+    "death_on_record",
+    N_("此人任职期间被登记为去世，不能直接恢复。"),
+    N_("如登记有误，请由任职人员在“去世登记”中退回或撤销。"),
 )
 UNDER_AGE = Refusal(
     "under_age", N_("该居民未满 18 周岁，无法列入名册。"), N_("请在年满 18 周岁后登记。"), 422

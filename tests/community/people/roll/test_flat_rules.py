@@ -2,7 +2,15 @@
 
 import pytest
 
-from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
+from micro_projects.community.people.roll.flat_rules import (
+    FlatIndex,
+    FlatMatch,
+    FlatParts,
+    compare_flats,
+    join_flat,
+    pair_alike_flats,
+    split_flat,
+)
 
 CASES = {
     FlatMatch.SAME: [
@@ -18,12 +26,28 @@ CASES = {
         ("a座302", "A-302"),
         ("101", "１０１室"),
         ("三里屯1栋101", "三里屯一栋101"),
+        ("6栋302", "302室6栋"),
+        ("6栋2单元302", "6栋302（2单元）"),
+        ("二期6栋302", "Ⅱ期6栋302"),
+        ("东区6栋302", "東區6棟302"),
+        ("6栋负一层01", "6栋地下一层01"),
+        ("6栋302租户", "6栋302业主"),
+        ("6栋302", "6栋302号"),
+        ("6栋302", "6.302"),
+        ("6栋302", "6栋-302"),
+        ("6栋1单元101", "6栋-1单元-101"),
+        ("6栋2单元302", "6栋2门302"),
+        ("A座1203", "A1203"),
+        ("3巷5号201", "三巷5号201"),
+        ("128弄6号302室", "128-6-302"),
     ],
     FlatMatch.POSSIBLY_SAME: [
         ("6栋302", "6-1-302"),
         ("五栋101", "101"),
         ("五栋101", "5-1-101"),
         ("6栋302", "6302"),
+        ("6栋302", "6-3-02"),
+        ("6栋101", "6栋-101"),
         ("6栋302", "6栋3楼2号"),
         ("6栋302", "阳光花园6栋302"),
         ("阳光小区6栋302", "阳光花园6-302"),
@@ -42,6 +66,8 @@ CASES = {
         ("A座302", "B座302"),
         ("东区6栋302", "西区6栋302"),
         ("101", "1101"),
+        ("1-1101", "11-101"),
+        ("3号楼2层东户", "3号楼2层西户"),
         ("村东头", "村西头"),
     ],
 }
@@ -50,3 +76,49 @@ CASES = {
 @pytest.mark.parametrize(("first", "second", "match"), [(*pair, m) for m in CASES for pair in CASES[m]])
 def test_flats_compare_alike_in_either_order(first, second, match):
     assert (compare_flats(first, second), compare_flats(second, first)) == (match, match)
+
+
+def test_index_finds_what_comparing_every_flat_finds():
+    flats = [flat for pairs in CASES.values() for pair in pairs for flat in pair]
+    numbered = [flat for flat in flats if flat not in ("", "无", "村东头", "村西头")]
+    index = FlatIndex(flats)
+
+    for flat in numbered:
+        alike = {other for other in numbered if compare_flats(flat, other) is not FlatMatch.DIFFERENT}
+        assert set(index.find_alike(flat)) == alike, flat
+    assert (index.find_alike("村东"), index.find_alike("")) == (["村东头"], [])
+
+
+def test_index_lists_the_same_flat_before_possible_ones():
+    assert FlatIndex(["6-1-302", "6栋303", "6栋302"]).find_alike("6-302") == ["6栋302", "6-1-302"]
+
+
+@pytest.mark.parametrize(
+    ("flat", "building", "door"),
+    [
+        ("6栋2单元302室", "6栋2单元", "302室"),
+        ("6-2-302", "6-2", "302"),
+        ("6-3-02", "6", "3-02"),
+        ("6栋3楼302", "6栋", "3楼302"),
+        ("6楼302", "6楼", "302"),
+        ("3号楼2单元5层东户", "3号楼2单元", "5层东户"),
+        ("中山路128弄6号302室", "中山路128弄6号", "302室"),
+        ("A1203", "A", "1203"),
+        ("A座12B", "A座", "12B"),
+        ("302", "", "302"),
+        ("村东头", "", "村东头"),
+    ],
+)
+def test_flat_splits_before_its_door_and_joins_again(flat, building, door):
+    assert split_flat(flat) == FlatParts(building, door)
+    assert compare_flats(join_flat(building, door), flat) is not FlatMatch.DIFFERENT
+
+
+def test_door_that_names_its_building_is_not_prefixed_again():
+    assert [join_flat("6栋", door) for door in ("6-302", "602", "6-2")] == ["6-302", "6栋602", "6栋6-2"]
+
+
+def test_stray_spelling_is_paired_but_regular_buildings_are_not():
+    regular = [f"{building}{door}" for building in ("1-1-", "11-", "6栋") for door in range(301, 306)]
+
+    assert pair_alike_flats(["6302", *regular, ""]) == [("6栋302", "6302")]
