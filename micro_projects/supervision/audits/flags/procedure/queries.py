@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from datetime import date
+from dataclasses import replace
 from operator import itemgetter
-from typing import NamedTuple, cast
+from typing import Any, TypeVar
 
 from sqlalchemy import Executable, Row, case, exists, func, literal, null, select, union
 from sqlalchemy.orm import aliased
@@ -33,7 +33,8 @@ from micro_projects.disclosure.objections.models import Objection, ObjectionDeci
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Second
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
-from micro_projects.supervision.audits.flags.procedure.rows import Procedures, Record
+from micro_projects.supervision.audits.flags.procedure import query_rows
+from micro_projects.supervision.audits.flags.procedure.rows import Procedures
 from micro_projects.voting.rounds.models import FINAL_COST, RoundProject
 from micro_projects.web.formatting import ZONE
 
@@ -41,37 +42,40 @@ _ACTS = ("proposal.support", "deliberation.comment", "session.confirm_record", "
 _OPENINGS = ("people.reset_password", "people.admit", "people.add_resident", "people.redeem_invitation")
 _RESULT = Motion.state + ""  # or SQLite reads all motions of the district by their state
 _PICTURE = (File.id.label("file_id"), File.sha256, File.perceptual_hash, File.token, File.public)
-
-
-class _Aye(NamedTuple):
-    code: str
-    subject_code: str
-    person_id: int
-    public_name: str
-    ayes: int
-    needed: int
-    seated_on: date | None
+_Row = TypeVar("_Row")
 
 
 def load_procedures(paths: Sequence[str]) -> Procedures:
     """Return everything that the rules read."""
-    selects = [_select_proposals, _select_acts, _select_posts, _select_meetings, _select_votes]
-    selects += [_select_postings, _select_objections, _select_subjects, _select_ties, _select_replaced]
-    groups = [group_by(db.session.execute(build(paths)), itemgetter(0)) for build in selects]
-    records = Procedures._make([*groups, ZONE])
-    return records._replace(votes={code: list(_correct_votes(rows)) for code, rows in records.votes.items()})
+    votes = _load_groups(query_rows.VoteRow, _select_votes(paths))
+    return Procedures(
+        proposals=_load_groups(query_rows.ProposalRow, _select_proposals(paths)),
+        acts=_load_groups(query_rows.ActRow, _select_acts(paths)),
+        posts=_load_groups(query_rows.PostRow, _select_posts(paths)),
+        meetings=_load_groups(query_rows.MeetingRow, _select_meetings(paths)),
+        votes={code: list(_correct_votes(rows)) for code, rows in votes.items()},
+        postings=_load_groups(query_rows.PostingRow, _select_postings(paths)),
+        objections=_load_groups(query_rows.ObjectionRow, _select_objections(paths)),
+        subjects=_load_groups(query_rows.SubjectCodeRow, _select_subjects(paths)),
+        ties=_load_groups(query_rows.TieRow, _select_ties(paths)),
+        replaced=_load_groups(query_rows.ReentryRow, _select_replaced(paths)),
+        zone=ZONE,
+    )
 
 
-def _correct_votes(rows: Iterable[Record]) -> Iterator[Record]:
+def _load_groups(row_type: type[_Row], query: Executable) -> dict[Any, list[_Row]]:
+    """Group a query's rows by their first column. A column that `row_type` lacks, or the reverse, is an error."""
+    groups = group_by(db.session.execute(query), itemgetter(0))
+    return {key: [row_type(**row._asdict()) for row in rows] for key, rows in groups.items()}
+
+
+def _correct_votes(rows: Iterable[query_rows.VoteRow]) -> Iterator[query_rows.VoteRow]:
     """Yield the votes for a motion that stand after its corrections, with the corrected count."""
     for row in rows:
-        choices = json.loads(row.corrected_json) if row.corrected_json else {}
-        if not choices or choices.get(str(row.person_id)) == "yes":
-            ayes = list(choices.values()).count("yes") or row.ayes
-            vote = _Aye(
-                row.code, row.subject_code, row.person_id, row.public_name, ayes, row.needed, row.seated_on
-            )
-            yield cast(Record, vote)
+        if not (choices := json.loads(row.corrected_json or "{}")):
+            yield row
+        elif choices.get(str(row.person_id)) == "yes":
+            yield replace(row, ayes=list(choices.values()).count("yes"))
 
 
 def list_objections(proposal_ids: Sequence[int]) -> Sequence[Row[str, str, str]]:

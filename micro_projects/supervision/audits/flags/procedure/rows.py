@@ -8,10 +8,11 @@ from typing import Any, NamedTuple, Protocol
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.peers.rows import Photo
+from micro_projects.supervision.audits.flags.procedure import query_rows
 
 
 class Record(Protocol):
-    """A query's row, whose columns are read by name."""
+    """A query's row, whose columns are read by name. A released name: the rules read `query_rows`."""
 
     def __getattr__(self, name: str) -> Any: ...
 
@@ -98,14 +99,14 @@ class ProcedureLead(NamedTuple):
 class Procedures(NamedTuple):
     """The rows of the queries of the same names, grouped by their first column."""
 
-    proposals: Mapping[str, Sequence[Record]]
-    acts: Mapping[str, Sequence[Record]]
-    posts: Mapping[str, Sequence[Record]]
-    meetings: Mapping[int, Sequence[Record]]
-    votes: Mapping[str, Sequence[Record]]
-    postings: Mapping[int, Sequence[Record]]
-    objections: Mapping[int, Sequence[Record]]
-    subjects: Mapping[str, Sequence[Record]]
-    ties: Mapping[int, Sequence[Record]]
-    replaced: Mapping[str, Sequence[Record]] = {}
+    proposals: Mapping[str, Sequence[query_rows.ProposalRow]]
+    acts: Mapping[str, Sequence[query_rows.ActRow]]
+    posts: Mapping[str, Sequence[query_rows.PostRow]]
+    meetings: Mapping[int, Sequence[query_rows.MeetingRow]]
+    votes: Mapping[str, Sequence[query_rows.VoteRow]]
+    postings: Mapping[int, Sequence[query_rows.PostingRow]]
+    objections: Mapping[int, Sequence[query_rows.ObjectionRow]]
+    subjects: Mapping[str, Sequence[query_rows.SubjectCodeRow]]
+    ties: Mapping[int, Sequence[query_rows.TieRow]]
+    replaced: Mapping[str, Sequence[query_rows.ReentryRow]] = {}
     zone: tzinfo = UTC
