@@ -73,17 +73,26 @@ def rotate(finish: bool) -> None:
 @log.command()
 @click.option("--lost-key", "why", flag_value="lost_key", help="The signing key was lost.")
 @click.option("--restored", "why", flag_value="restored", help="An older backup was restored.")
+@click.option("--moved", "why", flag_value="moved", help="BASE_URL has a new host; does nothing otherwise.")
 def succeed(why: str | None) -> None:
-    """Start a successor log after losing the key or restoring a backup.
+    """Start a successor log after losing the key, restoring a backup or changing the domain.
 
     Its first entry records the old log, how much of it was signed, and which entries are lost.
     """
     if why is None:
-        raise click.UsageError("say --lost-key or --restored")
+        raise click.UsageError("say --lost-key, --restored or --moved")
     folder = _require_private_key_folder()
     address = current_app.extensions["settings"].base_url
-    begin = signing_succession.after_loss if why == "lost_key" else signing_succession.after_restore
-    successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
+    if why == "moved":
+        # the old log is never signed again, so sign what is still waiting
+        signing_signer.sign_due(current_app._get_current_object())  # type: ignore[attr-defined]
+        successor = signing_succession.after_move(folder, address)
+    else:
+        begin = signing_succession.after_loss if why == "lost_key" else signing_succession.after_restore
+        successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
+    if successor is None:
+        click.echo(f"nothing to do: no log in use is named after another address than {address}")
+        return
     click.echo(f"started the successor log {successor.code}; its key is generated when it is first signed")
 
 

@@ -248,6 +248,7 @@ CODES = {
     "log.why": {
         "differs": N_("恢复后的内容与已签名内容不一致"),
         "lost_key": N_("密钥丢失"),
+        "moved": N_("网址更换"),
         "restored": N_("恢复了较早的备份"),
     },
     "lot.purpose": random_draws.PURPOSES,

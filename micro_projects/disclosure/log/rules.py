@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from urllib.parse import urlsplit
 
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -101,3 +102,8 @@ def gate_at(
 
 ONLY_OVER = N_("公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。")
 """The log message for a released subject that no longer had a step waiting for the notice."""
+
+
+def is_named_after(origin: str, base_url: str) -> bool:
+    """Return whether a log's origin bears the host and port of `base_url`."""
+    return origin.partition("/")[0] == urlsplit(base_url).netloc

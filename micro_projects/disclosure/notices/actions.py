@@ -32,7 +32,7 @@ from micro_projects.disclosure.objections.queries import objectors
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
 from micro_projects.disclosure.printouts import queries as printout_queries
 from micro_projects.disclosure.printouts import rules as printout_rules
-from micro_projects.disclosure.printouts.pdf_generation import typeset_corrected
+from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -187,8 +187,8 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     sheet_hash = printout_queries.hash_of(notice.id)
     require(sheet_hash is not None, printout_rules.NO_SHEET_YET)
     assert sheet_hash is not None
-    if notice.corrected_at:
-        sheet_hash = sha256(typeset_corrected(notice, "a4")).digest()
+    if is_outdated(notice):
+        sheet_hash = sha256(typeset_current(notice, "a4")).digest()
     photo_hash = printout_queries.photo_hash(file_id)
     is_waived = file_id is None and cycle_queries.by_id(notice.cycle_id).pack.posting_photo_optional
     require(photo_hash is not None or is_waived, printout_rules.NO_PHOTO)

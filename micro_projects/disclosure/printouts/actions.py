@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from datetime import datetime
 
+from flask import current_app
 from sqlalchemy import select, update
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -38,6 +39,7 @@ def store_pdfs(
             log_size=head.size,
             log_root=head.root,
             made_at=now,
+            base_url=current_app.extensions["settings"].base_url,
         )
         for form, pdf in missing.items()
     )

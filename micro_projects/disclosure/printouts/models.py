@@ -34,6 +34,8 @@ class NoticeSheet(Base):
     log_size: Mapped[int]
     log_root: Mapped[bytes]
     made_at: Mapped[datetime]
+    base_url: Mapped[str | None]
+    """The site's address as printed. Older sheets have none, and count as bearing their log's host."""
 
 
 never_deleted("notice_sheet")

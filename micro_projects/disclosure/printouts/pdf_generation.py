@@ -115,3 +115,18 @@ def typeset_corrected(notice: Notice, form: str) -> bytes:
     head = printout_queries.first_head(correction.log_id, correction.index)
     with force_chinese():
         return typeset_notice(page_queries.load_notice_page(notice.code), head, form, entry_page)
+
+
+def is_outdated(notice: Notice) -> bool:
+    """Return whether a correction or a change of address has outdated a notice's stored PDFs, which must exist."""
+    base_url = current_app.extensions["settings"].base_url
+    return bool(notice.corrected_at) or printout_queries.bears_other_address(notice, base_url)
+
+
+def typeset_current(notice: Notice, form: str) -> bytes:
+    """Typeset a notice reproducibly, with today's text and address. The stored PDFs stay as they are."""
+    if notice.corrected_at:
+        return typeset_corrected(notice, form)
+    head = printout_queries.first_head(notice.log_id, notice.log_index)
+    with force_chinese():
+        return typeset_notice(page_queries.load_notice_page(notice.code), head, form)

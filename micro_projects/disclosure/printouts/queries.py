@@ -12,6 +12,7 @@ from micro_projects.community.files.models import PHOTO, File
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.extensions.models import NoticeExtension
 from micro_projects.disclosure.log.models import ContentPart, Log, Notice
+from micro_projects.disclosure.log.rules import is_named_after
 from micro_projects.disclosure.printouts.models import FORMS, NoticeSheet
 from micro_projects.disclosure.printouts.rules import NOT_SIGNED_YET, PRINTED_PARTS, UNKNOWN_SIZE
 from micro_projects.disclosure.signing import queries as signing_queries
@@ -177,6 +178,19 @@ def sheet(code: str, form: str) -> Sheet | None:
     )
     row = db.session.execute(query).first()
     return Sheet(row[0], row[1]) if row else None
+
+
+def bears_other_address(notice: Notice, base_url: str) -> bool:
+    """Return whether a notice's newest stored PDFs link to another address than `base_url`."""
+    query = (
+        select(NoticeSheet.base_url, Log.origin)
+        .join(Log, Log.id == notice.log_id)
+        .where(NoticeSheet.notice_id == notice.id)
+        .order_by(NoticeSheet.edition.desc())
+        .limit(1)
+    )
+    printed_url, origin = db.session.execute(query).one()
+    return printed_url != base_url if printed_url else not is_named_after(origin, base_url)
 
 
 def hash_of(notice_id: int) -> bytes | None:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from urllib.parse import urlsplit
-
-from flask import Response, current_app, redirect, url_for
+from flask import Response, current_app, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
@@ -13,7 +11,7 @@ from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.printouts import data as printout_data
 from micro_projects.disclosure.printouts import queries as printout_queries
 from micro_projects.disclosure.printouts import rules
-from micro_projects.disclosure.printouts.pdf_generation import typeset_corrected, typeset_notice
+from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import acquire_slot
@@ -57,24 +55,12 @@ def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
     require(row is not None, rules.NO_SHEET_YET)
     assert row is not None
     require(row.pdf is not None or printout_queries.forms_made(notice.id)[form], rules.WITHHELD)
-    if notice.corrected_at:
-        with acquire_slot():
-            return pdf(typeset_corrected(notice, form), name)
-    if row.pdf is not None and not _was_printed_elsewhere(code):
+    # earlier posting reports cite the stored file's hash, so it stays available after a move
+    wants_stored = "stored" in request.args and not notice.corrected_at
+    if row.pdf is not None and (wants_stored or not is_outdated(notice)):
         return pdf(row.pdf, name, row.sha256)
-    head = printout_queries.first_head(notice.log_id, notice.log_index)
-    with acquire_slot(), force_chinese():
-        return pdf(typeset_notice(page_queries.load_notice_page(code), head, form), name)
-
-
-def _was_printed_elsewhere(code: str) -> bool:
-    """Return whether a demo's sheet links to where its snapshot was made, instead of to this server."""
-    settings = current_app.extensions["settings"]
-    return bool(
-        settings.demo
-        and page_queries.load_notice_page(code).log.origin.partition("/")[0]
-        != urlsplit(settings.base_url).netloc
-    )
+    with acquire_slot():
+        return pdf(typeset_current(notice, form), name)
 
 
 @bp.get("/disclosures/<log>/<int:index>.pdf")

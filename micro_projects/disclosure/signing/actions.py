@@ -44,6 +44,7 @@ BEGUN = {
     "differs": N_(
         "公开日志%(old)s恢复备份后的内容，与签过名的前%(size)d条不一致；今后公开的内容记入新日志%(new)s。"
     ),
+    "moved": N_("网站更换了网址，公开日志%(old)s的签名停在前%(size)d条；今后公开的内容记入新日志%(new)s。"),
 }
 """The announcement of a successor log, by reason."""
 LEAVES = "leaves"

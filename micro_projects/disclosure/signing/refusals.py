@@ -32,6 +32,13 @@ NO_KEY_YET = Refusal(
 NOTHING_LOST = Refusal(
     "nothing_lost", N_("已签名的内容完整，无需更换日志。"), N_("请运行 doctor 查看签名中断的原因。")
 )
+NOT_ONLY_MOVED = Refusal(
+    "not_only_moved",
+    N_("原日志已无法签名，不能以更换网址为由接续。"),
+    N_(
+        "请运行 doctor 查看原因：密钥丢失的，请用 --lost-key；恢复了较早备份的，请用 --restored。两者均会采用新网址。"
+    ),
+)
 NO_LOG_YET = Refusal("no_log_yet", N_("尚无公开日志。"), N_("请先建立辖区，再进行此操作。"))
 BAD_WITNESS = Refusal(
     "bad_witness",

@@ -1,4 +1,4 @@
-"""Start a successor log after a restore or key loss, using the signer's saved checkpoints as the reference."""
+"""Start a successor log after a restore, key loss or move, using the signer's saved checkpoints as the reference."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.log.rules import is_named_after
 from micro_projects.disclosure.signing import actions, keys, predecessor_check, queries, refusals, signer
 from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
@@ -70,6 +71,23 @@ def after_loss(folder: Path, base_url: str) -> Log:
         require(head.signed or head.alarm is not None, refusals.NO_KEY_YET)
         last = signer.saved_checkpoint(head, folder) or queries.last_signed(head)
         return _start_successor_log(head, "lost_key", last, base_url)
+
+
+def after_move(folder: Path, base_url: str) -> Log | None:
+    """Start and return a successor named after the host of `base_url`; None if no log bears another name.
+
+    Raises `Refused` unless the old log is intact, so that a move cannot cover up a loss.
+    """
+    with keys.lock_folder(folder):
+        head = queries.head()
+        if head is None or is_named_after(head.origin, base_url):
+            return None
+        last = signer.saved_checkpoint(head, folder)
+        require(last is not None and last == queries.last_signed(head), refusals.NOT_ONLY_MOVED)
+        assert last is not None
+        is_intact = signer.can_sign(head, folder) and signer.diagnose_divergence(head, last) is None
+        require(is_intact, refusals.NOT_ONLY_MOVED)
+        return _start_successor_log(head, "moved", last, base_url)
 
 
 def _start_successor_log(

@@ -18,6 +18,10 @@ SUCCESSION: Mapping[str, tuple[str, str]] = {
         "is not signed by the key you know. The log says its key was replaced, but the proof is missing. "
         "Download the bundle again, or check against a newer printed notice",
     ),
+    "not_moved": (
+        "标注为因更换网址而接续日志%(log)s，但两本日志的网址相同",
+        "claims to continue log %(log)s after a change of address, but both logs have the same address",
+    ),
     "other_log": ("是另一本日志的检查点：%(origin)s", "is the checkpoint of another log: %(origin)s"),
     "predecessor_missing": ("缺少所接续的日志%(log)s", "continues log %(log)s, which is missing"),
     "predecessor_root": (

@@ -31,9 +31,10 @@ from micro_projects.disclosure.signing import queries as signing_queries
 from micro_projects.disclosure.signing.actions import MOST_OF_ONE
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature, LogKey
 from micro_projects.disclosure.signing.signer import sign_due, verify_extension
-from micro_projects.disclosure.signing.succession import after_loss
+from micro_projects.disclosure.signing.succession import after_loss, after_move
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock, clock_from
+from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import backup
@@ -350,6 +351,45 @@ def test_second_loss_increments_log_number(application: Flask, run: Any, folder:
 def newest_log() -> str:
     db.session.rollback()
     return db.session.scalars(select(Log.code).order_by(Log.id.desc())).first() or ""
+
+
+# -- a change of domain ------------------------------------------------------------------------------------
+
+
+def test_move_signs_what_waits_and_begins_a_log_with_the_new_host(
+    application: Flask, run: Any, environment: dict[str, str], client: Any
+) -> None:
+    assert (run("log", "succeed", "--moved").exit_code, newest_log()) == (0, "QH"), "nothing has moved"
+    place = place_queries.place("QH")
+    with begin_write() as now:
+        facts = {"cycle": "FT-LH-2026", "year": 2026}
+        writer.disclose(
+            "cycle.ended", build_message("一条"), place_id=place.id, path=place.path, at=now, facts=facts
+        )
+    size = signing_queries.head().size
+    environment["MICRO_PROJECTS_BASE_URL"] = "https://new.example"
+    assert [run("log", "succeed", "--moved").exit_code for _twice in range(2)] == [0, 0]
+    begun = begun_facts()
+    assert (begun["why"], begun["origin"]) == ("moved", "new.example/log/QH-2")
+    assert (begun["signed_size"], begun["held_size"], begun["lost_first"]) == (size, size, None)
+    append_and_sign(application)
+    assert (newest_log(), findings()) == ("QH-2", [])
+    assert "网址更换" in client.get("/disclosures/QH-2/0").text
+
+
+@pytest.mark.logs_errors
+@pytest.mark.parametrize("loss", ["key", "checkpoint", "entries"])
+def test_move_cannot_cover_up_a_loss(application: Flask, folder: Path, loss: str) -> None:
+    if loss == "entries":  # the signer has signed more than the database holds
+        longer = Checkpoint(signing_queries.head().origin, head().size + 1, b"\x07" * 32)
+        signing_keys.save_checkpoint(
+            folder, "QH", note.sign(longer.text(), signing_keys.signers(folder, "QH"))
+        )
+    else:
+        (folder / {"key": "log-QH-1.key", "checkpoint": "log-QH.checkpoint"}[loss]).unlink()
+    with pytest.raises(Refused) as refused:
+        after_move(folder, "https://new.example")
+    assert (refused.value.refusal.code, newest_log()) == ("not_only_moved", "QH")
 
 
 # -- an older back-up --------------------------------------------------------------------------------------

@@ -22,11 +22,17 @@ Edits = Mapping[tuple[str, int], Edit]
 
 
 def successor_log(
-    before: LogBuilder, name: str = "QH-2", *, leaves: bytes = b"", late: bool = False, **facts: Any
+    before: LogBuilder,
+    name: str = "QH-2",
+    *,
+    leaves: bytes = b"",
+    late: bool = False,
+    host: str = "example.org",
+    **facts: Any,
 ) -> LogBuilder:
     """A log that says it goes on from `before`; `late`: not in its first entry."""
     successor, size = (
-        LogBuilder(name, (note.Signer(f"example.org/log/{name}", SIGNER.private),)),
+        LogBuilder(name, (note.Signer(f"{host}/log/{name}", SIGNER.private),)),
         len(before.entries),
     )
     predecessor = {"why": "lost_key", "predecessor": before.log, "predecessor_origin": before.signers[0].name}
@@ -140,6 +146,41 @@ def test_listed_entries_cannot_silently_replace_signed_ones(ask: Ask) -> None:
     assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (0, True)
     status, report = ask(bundle_after_key_loss(named=True, **signed))
     assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (0, False)
+
+
+@pytest.mark.parametrize(
+    ("claims", "faults"),
+    [
+        ({}, set()),
+        ({"signed_root": "00" * 32}, {("consistency", "predecessor_root")}),
+        ({"signed_size": 1000}, {("consistency", "predecessor_root")}),
+    ],
+)
+def test_move_must_cite_what_was_signed(ask: Ask, claims: dict[str, Any], faults: set[Any]) -> None:
+    first = build_sample_log()
+    second = successor_log(first, why="moved", host="new.example", **claims)
+    assert finding_codes(ask(bundle_logs(first, second))[1]) == faults
+
+
+def test_move_cannot_replace_signed_entries_with_listed_ones(ask: Ask) -> None:
+    true = build_sample_log()
+    size = [json.loads(raw)["kind"] for raw in true.entries].index("notice.E4")
+    files = bundle_after_key_loss(
+        named=True,
+        edits={("money.pay", 1): put("009", "invoice", "number")},
+        why="moved",
+        host="new.example",
+        signed_size=size,
+        signed_root=true.tree.root(size).hex(),
+    )
+    assert finding_codes(ask(files)[1]) == {("consistency", "predecessor_root")}
+
+
+def test_move_to_the_same_host_fails_whatever_the_entry_claims(ask: Ask) -> None:
+    first = build_sample_log()
+    old_host = first.signers[0].name.partition("/")[0]
+    second = successor_log(first, why="moved", host=old_host, origin="new.example/log/QH-2")
+    assert finding_codes(ask(bundle_logs(first, second))[1]) == {("consistency", "not_moved")}
 
 
 def bundle_without_first_checkpoint(

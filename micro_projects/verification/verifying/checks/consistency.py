@@ -96,6 +96,9 @@ def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLin
     name = strict_json.text(entry.facts, "predecessor")
     size = strict_json.number(entry.facts, "signed_size")
     predecessor = case.logs.get(name)
+    why = strict_json.mapping(entry.facts).get("why")
+    if why == "moved" and not _has_moved(case, entry, predecessor):
+        yield fault(entry.where, "not_moved", log=name[:64])
     if entry.index or (predecessor and case.place(entry)[0] != list(case.logs).index(name) + 1):
         yield fault(entry.where, "begun_elsewhere", log=name[:64])
     if predecessor is None or predecessor.head is None or predecessor.tree is None:
@@ -104,15 +107,24 @@ def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLin
         is_available = size <= predecessor.size
         if is_available and predecessor.tree.root(size) == strict_json.digest(entry.facts, "signed_root"):
             yield Checked(1)
-        elif size <= predecessor.head.size or (
-            is_available and strict_json.text(entry.facts, "why") == "lost_key"
-        ):
+        # only a restore loses or changes signed entries, and a move loses nothing
+        elif size <= predecessor.head.size or why == "moved" or (is_available and why == "lost_key"):
             yield fault(entry.where, "predecessor_root", size=size)
         else:
             yield report_unchecked(
                 entry.where, "signed_lost", log=name[:64], first=predecessor.head.size, last=size - 1
             )
     yield from unsigned.check_unsigned_entries(case, entry)
+
+
+def _has_moved(case: VerificationRun, entry: Entry, predecessor: Log | None) -> bool:
+    """Return whether the log that `entry` begins is signed under another host than its predecessor."""
+    successor = list(case.logs.values())[case.place(entry)[0]]
+    old_origin, new_origin = (
+        log.head.origin if log and log.head else strict_json.text(entry.facts, key)
+        for log, key in ((predecessor, "predecessor_origin"), (successor, "origin"))
+    )
+    return old_origin.partition("/")[0] != new_origin.partition("/")[0]
 
 
 def _find_matching_logs(case: VerificationRun, trusted: TrustedCheckpoint) -> list[Log]:
