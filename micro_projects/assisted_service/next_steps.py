@@ -18,13 +18,17 @@ from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import queries as round_queries
 
 CHECK = N_("%(number)s 位居民待核对身份（开通账号、重设密码、更改姓名或住址）")
 STAGE = N_("等待核对身份")
 _DAY = timedelta(days=1)
+
+label_task("account_request.decide", NC_("task", "核对居民申请"), Button.CHECK)
+label_task("account_request.vouch", NC_("task", "核实重设密码申请"), Button.CHECK, detail="")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -25,13 +25,17 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 BEGIN_ONE = N_("%(place)s尚未启动本年度工作，居民暂时无法提交提案，请筹备新年度工作")
 OPEN_IT = N_("核对并启动%(year)d年第%(batch)d批")
 PLAN_WAITS = N_("%(year)d年第%(batch)d批待居民议事会表决")
 RULES_WAIT = N_("待实施细则公示生效后开始征集提案")
+
+label_task("cycle.plan", NC_("task", "筹备新年度"), Button.PREPARE)
+label_task("cycle.open", NC_("task", "启动批次"), Button.CHECK)
 
 
 class OpenBatch(NamedTuple):

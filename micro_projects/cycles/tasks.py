@@ -15,7 +15,8 @@ from micro_projects.cycles import queries, rules
 from micro_projects.cycles.queries import StaffTerm
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import MOST, TaskItem
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -34,6 +35,14 @@ TOLD = ("admin", "officer", "district")
 
 Terms = defaultdict[tuple[str, str | None, int | None], list[StaffTerm]]
 """Terms of office, keyed by area path, role and (for contractor representatives) person id."""
+
+label_task(APPOINT, NC_("task", "填补空缺职务"), Button.RECORD)
+label_task(AWAIT, NC_("task", "等待填补空缺"), Button.VIEW)
+label_task(RENEW, NC_("task", "登记续任或接任"), Button.RECORD)
+label_task(AWAIT_RENEWAL, NC_("task", "等待续任或接任"), Button.VIEW)
+label_task(LAST, NC_("task", "登记下一任管理员"), Button.RECORD)
+label_task(NONE_LEFT, NC_("task", "联系运维人员"), Button.VIEW)
+label_task(SPEAKER, NC_("task", "为经办人续任"), Button.RECORD)
 
 
 class Gap(NamedTuple):

@@ -17,6 +17,11 @@ def N_(text: str) -> str:
     return text
 
 
+def NC_(_context: str, text: str) -> str:  # noqa: N802 - the name that gettext uses
+    """Like `N_`, for a message that is later translated with `pgettext`."""
+    return text
+
+
 @dataclass(frozen=True, slots=True)
 class Refusal:
     """A business-rule error: code, reason, next step and HTTP status.

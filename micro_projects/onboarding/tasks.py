@@ -9,7 +9,8 @@ from micro_projects.community.people.activation import queries as activation_que
 from micro_projects.community.places.queries import get_sole_community_code
 from micro_projects.execution.providers.queries import select_paper_provider_ids
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import TaskItem
 from micro_projects.onboarding import queries, rules
 from micro_projects.onboarding.queries import CommunitySetupStatus
@@ -20,6 +21,13 @@ ROLL = N_("导入%(place)s的居民名册")
 INVITE = N_("向%(place)s的居民发放邀请码")
 CYCLE = N_("%(place)s尚未开设批次，请召集人或社区工作者筹备首个批次")
 OTHERS = N_("另有%(count)s个社区尚未完成此项工作")
+
+label_task(HOLIDAYS, NC_("task", "导入放假安排"), Button.IMPORT)
+label_task(ACCOUNTS, NC_("task", "为任职人员开通账号"), Button.ISSUE)
+label_task(ROLL, NC_("task", "导入居民名册"), Button.IMPORT)
+label_task(INVITE, NC_("task", "邀请居民加入"), Button.INVITE)
+label_task(CYCLE, NC_("task", "筹备首个批次"), Button.VIEW)
+label_task(OTHERS, NC_("task", "设置其余社区"), Button.VIEW)
 
 
 def items(actor: Actor, now: datetime) -> list[TaskItem]:

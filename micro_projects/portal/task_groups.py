@@ -1,4 +1,4 @@
-"""One row for each thing to do: the same step of several records is one job, such as "Screen 3 proposals"."""
+"""One row for each thing to do: the same step of several records is one job."""
 
 from __future__ import annotations
 
@@ -11,15 +11,8 @@ from flask_babel import gettext as _
 
 from micro_projects.community.next_steps.rules import is_late, rank_step
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE, short_day
 
-_COUNTED_TITLES = {
-    "proposal.screen": N_("初审%(n)d件提案"),
-    "proposal.prepare_screening": N_("为%(n)d件提案准备初审"),
-    "proposal.decide": N_("审定%(n)d件提案"),
-    "notice.post": N_("张贴%(n)d份公示"),
-}
 _DAYS_IN_WEEK = 7
 _PROPOSAL_CODE = re.compile(r"-\d{4}(B\d+)?-\d+$")
 """Tells a proposal from a batch or a voting round, which can be on an agenda too."""
@@ -36,7 +29,9 @@ def group_steps(steps: Iterable[NextStep], now: datetime) -> list[list[NextStep]
 def _build_key(step: NextStep, now: datetime) -> Hashable:
     if step.begins or step.is_stuck(now):  # each has its own time, or its own remedy
         return id(step)
-    shown_facts = tuple(repr(value) for name, value in step.facts.items() if f"%({name})" in step.what)
+    shown_facts = tuple(
+        repr(value) for name, value in step.facts.items() if name != "code" and f"%({name})" in step.what
+    )
     state = (step.optional, step.is_ready(now), is_late(step, now, ZONE))
     return step.name, step.what, shown_facts, step.roles, state
 
@@ -45,8 +40,7 @@ def name_group(steps: Sequence[NextStep], what: str, now: datetime) -> str:
     """Return a group's heading; empty if `what`, its first step's wording, needs none."""
     first = steps[0]
     if len(steps) > 1:
-        title = _COUNTED_TITLES.get(first.name, N_("%(what)s（%(n)d项）"))
-        return str(_(title, what=what, n=len(steps)))
+        return str(_("%(what)s（%(n)d项）", what=what, n=len(steps)))
     if first.name != "session.hold" or first.due is None or first.is_stuck(now):
         return ""
     meeting = _name_meeting(first.due, now)
@@ -62,3 +56,8 @@ def _name_meeting(starts_at: datetime, now: datetime) -> str:
     if 0 < days_ahead < _DAYS_IN_WEEK:
         return str(_("主持%(weekday)s的会议", weekday=format_date(day, "EEEE")))
     return str(_("主持%(day)s的会议", day=short_day(day)))
+
+
+def remove_codes(title: str, place_code: str) -> str:
+    """Return a title without the codes of an area's records, unless it says nothing else."""
+    return re.sub(rf" ?{re.escape(place_code)}(-[A-Z0-9]+)+", "", title).strip(" ·") or title

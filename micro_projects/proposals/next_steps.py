@@ -25,7 +25,8 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.pool.rules import compute_draft_expiry
 from micro_projects.proposals.proposal import authorship, hidden_text, outage_extensions, rules
@@ -55,6 +56,17 @@ RECONSIDER = N_("办理复议")
 D3_FIRST = N_("请在决议公开期满、异议办结后办理。")
 OBJECTED = N_("待异议办结")
 _STATES = ("screened_out", *rules.BEFORE_BALLOT, *rules.UNFINISHED)
+
+label_task("proposal.submit", NC_("task", "提交提案草稿"), Button.EDIT, detail="")
+label_task("proposal.prepare_screening", NC_("task", "准备初审"), Button.PREPARE)
+label_task("proposal.screen", NC_("task", "初审提案"), Button.SCREEN, detail="")
+label_task("proposal.appeal", NC_("task", "决定是否申诉"), Button.VIEW)
+label_task("proposal.amend", NC_("task", "修改提案文本"), Button.EDIT)
+label_task("proposal.ask_consent", NC_("task", "征得场地同意"), Button.VIEW)
+label_task("proposal.conditions", NC_("task", "补齐表决条件"), Button.RECORD)
+label_task("proposal.reconsider", NC_("task", "复议提案"), Button.DECIDE, detail="")
+label_task("proposal.decide", NC_("task", "审定提案"), Button.DECIDE, detail="")
+label_task("proposal.carry", NC_("task", "转入下一批"), Button.OPEN)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -7,11 +7,14 @@ from micro_projects.community.next_steps.rules import NEVER, is_late
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.execution.next_steps.steps import list_steps as list_project_steps
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 CHASE = N_("督办逾期项目%(code)s：等待%(who)s办理")
 _OFFICERS = frozenset({"officer", "district"})
+
+label_task("project.chase", NC_("task", "督办逾期项目"), Button.VIEW, N_("等待%(who)s办理"))
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

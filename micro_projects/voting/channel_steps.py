@@ -15,7 +15,8 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import TO_PRINT
 from micro_projects.voting.double_entry.next_steps import iter_ruling_steps
@@ -30,6 +31,11 @@ LETTERS = N_("为尚无账号和投票信的居民打印投票信")
 BALLOTS = N_("纸质选票尚未打印，请打印")
 ANNOUNCE = N_("投票点尚未设置，请安排")
 BOOTH = N_("投票点%(venue)s：办理签到、发放现场码")
+
+label_task("round.print_letters", NC_("task", "打印投票信"), Button.PRINT, detail="")
+label_task("round.print_ballots", NC_("task", "打印纸质选票"), Button.PRINT, detail="")
+label_task("round.announce_booth", NC_("task", "安排投票点"), Button.ARRANGE, detail="")
+label_task("round.staff_booth", NC_("task", "在投票点值守"), Button.OPEN)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

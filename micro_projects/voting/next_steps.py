@@ -19,7 +19,8 @@ from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.cycles.next_steps import OpenBatch
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.next_steps import OBJECTED
 from micro_projects.proposals.step_queries import (
     PendingProposal,
@@ -34,6 +35,10 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes, load_rounds
 
 EARLIER_ROUND = N_("待上一轮表决的提案审定后，在本批次继续表决")
+
+label_task("round.vote", NC_("task", "请您投票"), Button.VOTE)
+label_task("round.finish_review", NC_("task", "办结复议"), Button.DECIDE)
+label_task("round.consent_void", NC_("task", "决定是否作废"), Button.DECIDE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -258,7 +258,7 @@ def test_like_steps_are_one_row_and_the_board_counts_as_the_task_list_does(batch
         counted = re.search(r"(\d+)</strong>\s*待我办理", visits.opens(login, board).html)[1]
         assert f"您有 {counted} 项待办" in visits.sees(login, "/desk")
     for login, path in (("officer", "/desk"), ("moderator", BOARD), ("auditor", BOARD)):
-        assert visits.sees(login, path).count("初审2件提案") == 1
+        assert visits.sees(login, path).count("办理初审（2项）") == 1
     assert TEXT.title not in visits.sees("auditor", "/board/FT")
     scope = build_area_scope("", batch.now)
     auditor = batch.as_("auditor")

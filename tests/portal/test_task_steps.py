@@ -51,7 +51,8 @@ def test_only_a_step_that_can_be_taken_is_late_and_leads_to_its_form(finance, cl
 def test_task_names_its_purpose_title_and_community(inside, finance, clock):
     page = Visits(inside, clock).sees("finance", "/desk")
     assert "拨付 · 修台阶" in page
-    assert f"{place_queries.place('FT-LH').name} · " in page
+    assert f"拨付 {place_queries.place('FT-LH').name} 修台阶" in page
+    assert "P-1" not in page
     assert "“拨付”应由财务办理，但目前无人可办理。" in page
 
 
@@ -88,6 +89,6 @@ def test_coming_meeting_is_one_row_that_opens_its_form(inside, finance, clock, m
         begins=True,
     )
     register_for_test(monkeypatch, next_step_hookspecs.list_next_steps.bind("meeting", lambda scope: [step]))
-    for path in ("/desk", "/board/FT-LH"):
+    for path in ("/desk", "/board/FT-LH?part=mine"):
         page = Visits(inside, clock).opens("finance", path).html
         assert page.count('<a href="/search">主持星期四的会议（2件提案）</a>') == 1

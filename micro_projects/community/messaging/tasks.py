@@ -6,12 +6,19 @@ from datetime import datetime
 
 from micro_projects.community.messaging import health, notice_slip_queries, sms_warnings, undelivered
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import TaskItem
 
 PRINT = N_("%(place)s：%(number)s 位居民无法接收通知，请打印通知条并送达")
 UNDELIVERED = N_("%(place)s：部分居民的个人通知未送达，请打印并发放通知条")
 FAILING = N_("通知无法发送，请查看原因")
+
+label_task(PRINT, NC_("task", "送达通知条"), Button.PRINT, N_("%(place)s：%(number)s位居民收不到线上通知"))
+label_task(UNDELIVERED, NC_("task", "送达通知条"), Button.PRINT)
+label_task(FAILING, NC_("task", "恢复通知发送"), Button.VIEW)
+label_task(sms_warnings.CODE_REFUSED, NC_("task", "检查短信发送"), Button.VIEW)
+label_task(sms_warnings.BLOCKED, NC_("task", "检查短信发送"), Button.VIEW)
 
 
 def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:

@@ -15,10 +15,14 @@ from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.rules import NEW_PASSWORD_WAIT, ROLES, THEIRS_AFTER
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 _PAGE = Link("people.review_appointments")
 _ADMIN = frozenset({"admin"})
+
+label_task("role.withdraw", NC_("task", "撤回失效任职"), Button.WITHDRAW)
+label_task("role.confirm", NC_("task", "确认任职"), Button.CONFIRM)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

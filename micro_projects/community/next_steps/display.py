@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from flask import url_for
 from flask_babel import gettext as _
+from flask_babel import pgettext
 
 from micro_projects.community.next_steps import rules
 from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.task_labels import Button, find_label
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, format_message
@@ -49,6 +51,41 @@ class StepLine:
     remedy_who: str
     url: str
     """The form of the step or its remedy, if the reader can use it now."""
+
+    @property
+    def words(self) -> TaskWords:
+        """Its short title and button; the button of a stuck step leads to the remedy."""
+        words = word_task(self.step.what, self.step.facts, self.step.name)
+        return replace(words, button=pgettext("task", Button.RESOLVE.value)) if self.stuck else words
+
+
+@dataclass(frozen=True, slots=True)
+class TaskWords:
+    """A task in the reader's language, without codes."""
+
+    title: str
+    button: str
+    detail: str
+    """What the title leaves out; often empty."""
+    sentence: str
+    """All of it in one line, for lists."""
+
+
+def word_task(what: str, facts: Mapping[str, object], name: str = "") -> TaskWords:
+    """Translate the label of a step or chore. Another program's step may have none; its wording is then the title."""
+    sentence = fill_message(what, facts)
+    label = find_label(what, name)
+    if label is None:
+        return TaskWords(sentence, pgettext("task", Button.OPEN.value), "", sentence)
+    title = pgettext("task", label.title)
+    has_code = "%(code)" in what
+    if label.detail is None:
+        detail = "" if has_code or what == label.title else sentence
+    else:
+        detail = label.detail and fill_message(label.detail, facts)
+    if has_code:
+        sentence = " · ".join(filter(None, (title, detail)))
+    return TaskWords(title, pgettext("task", label.button.value), detail, sentence)
 
 
 def describe_steps(steps: Iterable[NextStep], reader: Actor | None, now: datetime) -> list[StepLine]:

@@ -34,7 +34,8 @@ from micro_projects.deliberation.council.step_queries import (
     load_sessions,
 )
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 CHECK_IN = N_("开始签到并宣布开会")
@@ -53,6 +54,18 @@ SIGN = N_("核对并签署纪要")
 OFFICE = N_("对移交街道的第%(item)d项议题作出决定")
 _MODERATOR = frozenset({"moderator"})
 _MEMBER = frozenset({"council_member"})
+
+label_task("session.hold", NC_("task", "主持会议"), Button.CHAIR)
+label_task("session.read", NC_("task", "查看会议材料"), Button.VIEW, detail="")
+label_task("session.attend", NC_("task", "参加会议"), Button.JOIN)
+label_task("session.recuse", NC_("task", "答复回避申请"), Button.DECIDE)
+label_task("session.enter_record", NC_("task", "补录会议记录"), Button.ENTER)
+label_task("session.confirm_record", NC_("task", "核对会议记录"), Button.CHECK, detail="")
+label_task("session.sign", NC_("task", "签署会议纪要"), Button.SIGN, detail="")
+label_task("session.correct_minutes", NC_("task", "处理纪要更正"), Button.DECIDE)
+label_task("session.announce_draw", NC_("task", "安排签署人抽签"), Button.ARRANGE, detail="")
+label_task("session.enter_number", NC_("task", "录入抽签号码"), Button.ENTER)
+label_task("session.decide_in_office", NC_("task", "决定移交的议题"), Button.DECIDE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -33,7 +33,8 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
@@ -57,6 +58,14 @@ AGENDA = N_("提案已进入商议，可就议题提出意见")
 REPORT = N_("填写踏勘情况")
 REPORT_LATE = N_("填写踏勘情况，已逾期%(days)d天")
 _DISCUSSED = ("deliberating", "deferred")
+
+label_task("proposal.opinion", NC_("task", "填写专业意见"), Button.WRITE)
+label_task("proposal.quotation", NC_("task", "委托第三方报价"), Button.ARRANGE)
+label_task("proposal.withdraw", NC_("task", "撤回提案"), Button.WITHDRAW)
+label_task("proposal.answer", NC_("task", "答复居民提问"), Button.ANSWER)
+label_task("proposal.report_visit", NC_("task", "填写踏勘情况"), Button.WRITE)
+label_task("proposal.answer_merge", NC_("task", "答复合并建议"), Button.ANSWER, detail="")
+label_task("cycle.agenda_opinion", NC_("task", "就议题提出意见"), Button.WRITE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -19,7 +19,8 @@ from micro_projects.deliberation.forums import rules
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 RUN = N_("举行协商会并做好签到、记录")
 DRAW = N_("约定公开号码，抽取参加人")
@@ -27,6 +28,12 @@ CONFIRM = N_("核实报名人是否直接受影响")
 FEEDBACK = N_("就每条意见公开反馈")
 REPLY = N_("您被抽中参加协商会，请答复是否参加")
 RUNNERS = frozenset(rules.RUN.split())
+
+label_task("forum.feedback", NC_("task", "反馈协商意见"), Button.ANSWER)
+label_task("forum.confirm", NC_("task", "核实报名人"), Button.CHECK)
+label_task("forum.run", NC_("task", "举行协商会"), Button.CHAIR)
+label_task("forum.draw", NC_("task", "抽取参加人"), Button.ARRANGE)
+label_task("forum.reply", NC_("task", "答复协商会邀请"), Button.ANSWER)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

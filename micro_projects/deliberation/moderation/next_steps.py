@@ -24,7 +24,8 @@ from micro_projects.deliberation.moderation.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 DECIDE = {
     "open": N_("处理被举报的发言"),
@@ -33,6 +34,9 @@ DECIDE = {
     "appealed": N_("处理发言被隐藏后的申诉"),
 }
 ABRIDGE = N_("略去不当内容后公开")
+
+label_task("review.abridge", NC_("task", "删减后公开"), Button.EDIT)
+label_task("review.decide", NC_("task", "审核居民发言"), Button.DECIDE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -8,9 +8,12 @@ from micro_projects.community.next_steps.assignment import (
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.deliberation.viewpoints import queries
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 ANSWER = N_("请表态")
+
+label_task("conversation.answer", NC_("task", "参加观点征集"), Button.JOIN, detail="")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

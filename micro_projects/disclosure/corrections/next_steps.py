@@ -15,7 +15,10 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.notices.titles import find_titles
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
+
+label_task("correction.confirm", NC_("task", "确认一项更正"), Button.CHECK, detail="")
 
 
 def list_correction_steps(scope: Scope) -> list[NextStep]:

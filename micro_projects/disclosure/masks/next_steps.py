@@ -9,10 +9,13 @@ from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 REQUEST = N_("决定是否请求遮盖")
 WAITING = N_("已隐藏，日志中仍有原文")
+
+label_task("redaction.request", NC_("task", "决定是否遮盖"), Button.DECIDE, detail="")
 
 
 def list_mask_steps(scope: Scope) -> list[NextStep]:

@@ -16,8 +16,9 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.i18n.messages import build_message
 
 ENTER = N_("%(purpose)s：录入公开抽签的号码")
@@ -27,6 +28,8 @@ STAGE = N_("等待公开抽签")
 STATED_ELSEWHERE = ("panel", "signers")
 """Draws that are steps of their objection or session."""
 TITLES_SHOWN = 3
+
+label_task("draw.enter_number", NC_("task", "录入抽签号码"), Button.ENTER)
 
 
 def list_draw_steps(scope: Scope) -> list[NextStep]:

@@ -24,8 +24,9 @@ from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.subject import Subject, SubjectLink
+from micro_projects.kernel.task_labels import Button, label_task
 
 POST = N_("张贴公示%(code)s并登记")
 INSPECT = N_("查看公示%(code)s是否仍在张贴")
@@ -35,6 +36,11 @@ RUNS = N_("等待公示期满，公示期间居民可提出异议")
 TAKES_EFFECT = N_("等待公示生效；如有异议，须先办结")
 RUNNING = N_("公示中")
 ENDED = N_("公示期满，尚未生效")
+
+label_task("notice.post", NC_("task", "张贴公示并登记"), Button.RECORD)
+label_task("notice.replace", NC_("task", "重新张贴公示"), Button.RECORD, N_("截止时间已顺延，请撤下原公示"))
+label_task("notice.inspect", NC_("task", "查看公示是否在贴"), Button.RECORD)
+label_task("notice.check_box", NC_("task", "核对意见箱"), Button.RECORD)
 
 
 def list_notice_steps(scope: Scope) -> list[NextStep]:

@@ -20,8 +20,9 @@ from micro_projects.disclosure.objections import conflict_queries, handler_assig
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.subject import Subject, SubjectLink
+from micro_projects.kernel.task_labels import Button, label_task
 
 TEXTS = {
     ("handler", "received"): N_("受理异议%(code)s"),
@@ -35,6 +36,12 @@ TEXTS = {
 APPEAL_PERIOD = N_("异议不成立，等待复核申请期满")
 REASSIGNMENT = N_("等待系统另行指定异议办理人")
 WITH_HANDLER = N_("等待办理人处理")
+
+label_task("objection.acknowledge", NC_("task", "受理居民异议"), Button.OPEN)
+label_task("objection.decide", NC_("task", "答复居民异议"), Button.ANSWER)
+label_task("objection.vote", NC_("task", "对异议进行表决"), Button.VOTE)
+label_task("objection.appeal", NC_("task", "查看异议答复"), Button.VIEW, N_("如不同意，可申请复核"))
+label_task("objection.await_answer", NC_("task", "等待异议答复"), Button.VIEW)
 
 
 def list_objection_steps(scope: Scope) -> list[NextStep]:

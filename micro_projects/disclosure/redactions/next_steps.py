@@ -16,13 +16,18 @@ from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 CONFIRM = N_("确认遮盖%(code)s")
 DECIDE = N_("裁决对遮盖%(code)s的申诉")
 OTHER_CONFIRMS = N_("由另一个部门确认")
 OTHER_DECIDES = N_("由未参与此事的专员裁决")
 APPEAL_PERIOD = N_("待申诉期满后销毁原文")
+
+label_task("redaction.confirm", NC_("task", "确认遮盖申请"), Button.CHECK)
+label_task("redaction.decide_appeal", NC_("task", "裁决遮盖申诉"), Button.DECIDE)
+label_task("redaction.wait", NC_("task", "等待遮盖结果"), Button.VIEW)
 
 
 def list_redaction_steps(scope: Scope) -> list[NextStep]:

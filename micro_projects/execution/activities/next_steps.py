@@ -16,9 +16,12 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.project.machine import STATES
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 _WORKER = frozenset({"worker"})
+
+label_task("activity.take_attendance", NC_("task", "登记活动签到"), Button.RECORD)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

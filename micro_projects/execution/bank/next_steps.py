@@ -23,7 +23,8 @@ from micro_projects.execution.next_steps.queries import load_relations
 from micro_projects.execution.project.interest_queries import RECUSED
 from micro_projects.execution.sending.rules import STATES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 CHECK = N_("回拨电话，核实%(firm)s的收款账户")
 ENTER = N_("填写本单位收款账户，经核实后方可收款")
@@ -43,6 +44,20 @@ CLARIFY = N_("查明第%(number)d号付款（%(amount)s）是否已支付，再�
 AWAIT = N_("第%(number)d号付款%(amount)s待支付")
 NO_ACCOUNT = N_("收款账户尚未登记或核实。")
 FROZEN = N_("项目资金已被依法冻结，解冻后方可支付")
+
+label_task("payment.record_sending", NC_("task", "登记支付情况"), Button.RECORD)
+label_task("payment.withdraw", NC_("task", "撤回未付款项"), Button.WITHDRAW)
+label_task("payment.lift_hold", NC_("task", "决定是否支付"), Button.DECIDE)
+label_task("refund.record_sending", NC_("task", "向出资人退款"), Button.RECORD)
+label_task("bank.enter_account", NC_("task", "登记收款账户"), Button.ENTER)
+label_task("bank.enter_refund_account", NC_("task", "登记退款账户"), Button.ENTER)
+label_task("bank.check_account", NC_("task", "核实收款账户"), Button.CHECK)
+label_task("bank.order", NC_("task", "生成付款单"), Button.PREPARE)
+label_task("bank.open_account", NC_("task", "登记付款账户"), Button.ENTER)
+label_task("bank.send_order", NC_("task", "提交付款单"), Button.SUBMIT)
+label_task("bank.call_off_order", NC_("task", "作废付款单"), Button.WITHDRAW)
+label_task("bank.settle", NC_("task", "核对银行流水"), Button.CHECK)
+label_task("bank.review", NC_("task", "复核流水说明"), Button.CHECK)
 
 
 def list_bank_steps(scope: Scope) -> list[NextStep]:

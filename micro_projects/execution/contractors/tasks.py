@@ -14,11 +14,15 @@ from micro_projects.execution.procurement.conflict_queries import found_tied
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import MOST, TaskItem
 
 REGISTER = N_("登记单位信息，以便参与报价")
 CONFIRM_CHANGE = N_("%(project)s：核实并确认更换经办人")
+
+label_task(REGISTER, NC_("task", "登记单位信息"), Button.RECORD)
+label_task(CONFIRM_CHANGE, NC_("task", "确认更换经办人"), Button.CHECK)
 
 
 def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:

@@ -9,7 +9,8 @@ from micro_projects.execution.debts import queries
 from micro_projects.execution.debts.rules import Debt
 from micro_projects.execution.funds.step_people import Assigner, is_wanted
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 REPAY = N_("退回未抵扣的预付款%(amount)s")
 AWAIT = N_("待承接单位退回预付款%(amount)s")
@@ -17,6 +18,10 @@ RECORD = N_("欠款%(amount)s到账后登记收款（可分次登记）")
 PURSUE = N_("欠款%(amount)s已逾期：登记到账或提请核销")
 DECIDE = N_("决定是否核销欠款%(amount)s")
 BLOCKED = N_("资金已被冻结，或该笔预付款正在办理冲回。")
+
+label_task("debt.repay", NC_("task", "退回预付款"), Button.VIEW)
+label_task("debt.decide_write_off", NC_("task", "决定是否核销"), Button.DECIDE)
+label_task("debt.record_repayment", NC_("task", "登记欠款到账"), Button.RECORD)
 
 
 def list_debt_steps(scope: Scope) -> list[NextStep]:

@@ -30,7 +30,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
 _CUT = N_("核对资金调减%(amount)s（%(document)s），确认或退回")
@@ -40,6 +41,12 @@ FREEZE = N_("核对并确认冻结资金（%(document)s）")
 THAW = N_("核对并确认解冻资金（%(document)s）")
 _RETURN = N_("未使用结余%(amount)s退回财政后，登记日期和凭证号")
 _STAGE = N_("待第二人确认")
+
+label_task("funds.confirm_top_up", NC_("task", "确认资金调整"), Button.CHECK)
+label_task("funds.record_return", NC_("task", "登记结余退回"), Button.RECORD)
+label_task("funds.confirm_thaw", NC_("task", "确认解冻资金"), Button.CHECK)
+label_task("funds.confirm_freeze", NC_("task", "确认冻结资金"), Button.CHECK)
+label_task("funds.confirm_strike", NC_("task", "核对冲销申请"), Button.CHECK)
 
 
 def list_funds_steps(scope: Scope) -> list[NextStep]:

@@ -16,7 +16,8 @@ from micro_projects.execution.imported.review_queries import Standing, load_stan
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 STAGE = N_("从原有台账导入")
 VOUCH = N_("初核期初余额")
@@ -26,6 +27,10 @@ _STEPS = {
     "review": ("project.review_import", N_("复核导入的项目"), frozenset({"district"})),
     "confirmation": ("project.confirm_opening", CONFIRM, frozenset({"officer", "finance"})),
 }
+
+label_task("project.vouch_for_balances", NC_("task", "初核期初余额"), Button.CHECK)
+label_task("project.review_import", NC_("task", "复核导入的项目"), Button.CHECK)
+label_task("project.confirm_opening", NC_("task", "确认导入的项目"), Button.CONFIRM)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -18,12 +18,16 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 CLAIM = N_("申请付款（当前可申请%(amount)s）")
 CLAIM_RETENTION = N_("质保期满后申请退还质保金%(amount)s")
 DEFECTS_OPEN = N_("尚有发现事项或质保期内的问题未办结。")
+
+label_task("payment.request", NC_("task", "申请付款"), Button.REQUEST)
+label_task("payment.request_retention", NC_("task", "申请退还质保金"), Button.REQUEST)
 
 
 def compute_claimable(project: OpenProject, scope: Scope) -> Money:

@@ -11,12 +11,18 @@ from micro_projects.execution.next_steps.rows import TaskRow
 from micro_projects.execution.procurement.award_options import AwardChoice
 from micro_projects.execution.project import interest_queries
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 QUOTE = N_("提交密封报价")
 ENTER_QUOTATION = N_("代录纸质报价")
 REINVITE = N_("无符合中选条件的报价：再次邀请")
 RESCOPE = N_("无符合中选条件的报价：调整内容或金额")
+
+label_task("project.quote", NC_("task", "提交密封报价"), Button.SUBMIT)
+label_task("project.enter_quotation", NC_("task", "代录纸质报价"), Button.ENTER)
+label_task("project.reinvite", NC_("task", "再次邀请报价"), Button.INVITE)
+label_task("project.rescope", NC_("task", "调整项目内容"), Button.EDIT)
 
 
 def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: TaskRow) -> Iterator[NextStep]:

@@ -33,7 +33,8 @@ from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import NextStep, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 STOP = N_("议事会未予追认：提请终止，退回资金")
@@ -62,6 +63,41 @@ _NAMES = {
 }
 _NUMBERED = ("deliver", "inspect", "verify", "rectify", "reinspect", *OF_PAYMENTS)
 _ROLES = frozenset({"moderator", "committee", "affairs", "admin"}) | rules.HOLDERS.keys()
+
+label_task("project.procure", NC_("task", "邀请报价"), Button.INVITE)
+label_task("project.purchase", NC_("task", "登记完成并报销"), Button.RECORD, detail="")
+label_task("project.claim_receipts", NC_("task", "更正报销票据"), Button.EDIT)
+label_task("project.confirm_claim", NC_("task", "确认报销单"), Button.CONFIRM)
+label_task("project.open", NC_("task", "开启报价"), Button.OPEN)
+label_task("project.award", NC_("task", "确定中选单位"), Button.DECIDE)
+label_task("project.contract", NC_("task", "签订合同"), Button.RECORD)
+label_task("project.start", NC_("task", "登记开始实施"), Button.RECORD)
+label_task("project.deliver", NC_("task", "提交完成节点"), Button.SUBMIT)
+label_task("project.inspect", NC_("task", "现场查验节点"), Button.CHECK)
+label_task("project.verify", NC_("task", "核实完成节点"), Button.CHECK)
+label_task("project.resume", NC_("task", "恢复实施"), Button.RECORD)
+label_task("project.request_acceptance", NC_("task", "申请验收"), Button.REQUEST)
+label_task("project.rectify", NC_("task", "完成整改"), Button.SUBMIT)
+label_task("project.reinspect", NC_("task", "复验整改结果"), Button.CHECK)
+label_task("project.cosign", NC_("task", "逐项验收"), Button.CHECK)
+label_task("project.accept", NC_("task", "确认验收"), Button.CONFIRM)
+label_task("project.answer_impression", NC_("task", "答复居民"), Button.ANSWER, detail="")
+label_task("project.settle", NC_("task", "办理决算"), Button.OPEN)
+label_task("project.reply_account", NC_("task", "核对决算草案"), Button.CHECK)
+label_task("project.answer_account", NC_("task", "答复决算意见"), Button.ANSWER)
+label_task("project.decide_account", NC_("task", "裁定决算分歧"), Button.DECIDE)
+label_task("project.request_again", NC_("task", "重新申请付款"), Button.REQUEST)
+label_task("project.ask_rest", NC_("task", "申请剩余款项"), Button.REQUEST)
+label_task("project.mend", NC_("task", "代修缺陷"), Button.REQUEST)
+label_task("project.vary_officer", NC_("task", "确认变更"), Button.DECIDE)
+label_task("project.hear_firm", NC_("task", "说明本单位意见"), Button.WRITE)
+label_task("project.replace_finance", NC_("task", "决定是否更换单位"), Button.DECIDE, detail="")
+label_task("project.propose_termination", NC_("task", "提请终止项目"), Button.REQUEST)
+label_task("project.terminate_officer", NC_("task", "确认终止"), Button.CONFIRM)
+label_task("payment.verify", NC_("task", "核对付款申请"), Button.CHECK)
+label_task("payment.release", NC_("task", "批准拨付资金"), Button.APPROVE)
+label_task("payment.return", NC_("task", "退回付款申请"), Button.RETURN)
+label_task("payment.confirm_reversal", NC_("task", "确认付款冲回"), Button.CHECK)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

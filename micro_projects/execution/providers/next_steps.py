@@ -21,10 +21,13 @@ from micro_projects.execution.funds.step_people import Assigner
 from micro_projects.execution.providers.origin_queries import is_invitation
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 _PERMISSION = "project.issue_provider_code"
 _OFFICER = frozenset({"officer"})
+
+label_task("provider.hand_over_code", NC_("task", "向单位发放激活码"), Button.ISSUE, detail="")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -11,7 +11,8 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.neighbourhood.exchange import queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.exchange.need_actions import STAFF
@@ -19,6 +20,13 @@ from micro_projects.neighbourhood.resident_steps import address_to_resident
 
 _PARTNER = frozenset({"partner"})
 _WORKER = frozenset({"worker"})
+
+label_task("partner.sign", NC_("task", "签署共建协议"), Button.SIGN)
+label_task("need.list", NC_("task", "审核居民需求"), Button.DECIDE)
+label_task("need.finish", NC_("task", "完成认领的服务"), Button.RECORD, detail="")
+label_task("need.ask_resident", NC_("task", "回访居民"), Button.RECORD)
+label_task("need.reply", NC_("task", "确认是否办好"), Button.CONFIRM)
+label_task("need.propose", NC_("task", "将需求转为提案"), Button.WRITE)
 
 
 def list_partner_steps(scope: Scope) -> list[NextStep]:

@@ -12,9 +12,14 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.neighbourhood.mediation import queries, rules, sealing
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation, MediationPart
+
+label_task("mediation.mediate", NC_("task", "调解纠纷"), Button.OPEN, detail="")
+label_task("mediation.decide", NC_("task", "答复调解事项"), Button.ANSWER, detail="")
+label_task("legal.answer", NC_("task", "答复法律咨询"), Button.ANSWER, detail="")
 
 
 def list_mediation_steps(scope: Scope) -> list[NextStep]:

@@ -21,7 +21,8 @@ from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.neighbourhood.problem_reports import urgent_queries
 from micro_projects.neighbourhood.problem_reports.models import UrgentRequest
 from micro_projects.neighbourhood.problem_reports.rules import UNFUNDED, list_pending_assistance
@@ -47,6 +48,15 @@ WAITS = {
 }
 EXCERPT_LENGTH = 30
 _WORKER = frozenset({"worker"})
+
+label_task("matter.answer", NC_("task", "答复居民"), Button.ANSWER)
+label_task(ANSWER["concern"], NC_("task", "答复居民"), Button.ANSWER, detail="")
+label_task("matter.show", NC_("task", "审核居民反映"), Button.DECIDE)
+label_task("matter.approve_urgent", NC_("task", "审批应急抢修"), Button.DECIDE)
+label_task("matter.request_urgent", NC_("task", "申请应急抢修"), Button.REQUEST)
+label_task("matter.assist", NC_("task", "提交协办情况"), Button.SUBMIT)
+label_task("matter.reply", NC_("task", "确认是否解决"), Button.CONFIRM)
+label_task("matter.ask_reporter", NC_("task", "回访居民"), Button.RECORD)
 
 
 @dataclass

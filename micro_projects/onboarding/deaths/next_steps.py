@@ -16,10 +16,14 @@ from micro_projects.community.people.deaths.queries import NamedReport
 from micro_projects.community.people.leave.rules import DUTIES, OPTIONAL
 from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 
 _SUFFIX = "-QS"
 _ADMIN = frozenset({"admin"})
+
+label_task("death.confirm", NC_("task", "核实去世登记"), Button.CHECK)
+label_task("death.replace", NC_("task", "确定接任人"), Button.RECORD)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -11,13 +11,18 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.deaths.rules import DECEASED
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.onboarding.handover import rules
 from micro_projects.onboarding.handover.conditions import Conditions, compute_deadline, compute_slips_deadline
 from micro_projects.onboarding.handover.models import Handover
 from micro_projects.web.formatting import ZONE
 
 _SUFFIX = "-HJ"
+
+label_task("handover.confirm", NC_("task", "核对并确认换届"), Button.CHECK)
+label_task("handover.return", NC_("task", "退回换届登记"), Button.RETURN)
+label_task("handover.issue_slips", NC_("task", "发放激活单"), Button.ISSUE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

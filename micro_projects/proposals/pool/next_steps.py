@@ -15,13 +15,16 @@ from micro_projects.community.next_steps.assignment import (
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.cycles.next_steps import RULES_WAIT, load_batches
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.pool import queries
 from micro_projects.proposals.step_queries import (
     load_proposals,
 )
 
 OPEN_BATCH = N_("开启下一批（项目库中有%(count)d件提案待办理）")
+
+label_task("cycle.open_batch", NC_("task", "开启下一批"), Button.PREPARE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -12,7 +12,8 @@ from micro_projects.community.next_steps.assignment import (
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.cycles.next_steps import load_batches
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.prior_review import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.step_queries import (
@@ -21,6 +22,8 @@ from micro_projects.proposals.step_queries import (
 )
 
 RECORD = N_("登记%(body)s的前置审议")
+
+label_task("cycle.prior_review", NC_("task", "登记前置审议"), Button.RECORD)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

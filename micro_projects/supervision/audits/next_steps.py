@@ -19,7 +19,8 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import TaskItem
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.machine import STATES
@@ -33,6 +34,12 @@ REPORT = N_("审计报告待公开")
 AGAIN = N_("%(n)d条发现事项待后续检查")
 HEARD = N_("对审计报告草稿提出书面意见")
 _AUDITOR = frozenset({"auditor"})
+
+label_task(LOOK, NC_("task", "查看审计疑点"), Button.VIEW, detail="")
+label_task("audit.hear", NC_("task", "起草审计报告"), Button.WRITE, detail="")
+label_task("audit.follow_up", NC_("task", "开展后续检查"), Button.CHECK)
+label_task("audit.report", NC_("task", "公开审计报告"), Button.OPEN)
+label_task("audit.respond", NC_("task", "反馈审计意见"), Button.WRITE)
 
 
 def list_chores(actor: Actor, now: datetime) -> list[TaskItem]:

@@ -28,7 +28,8 @@ from micro_projects.execution.project.interest_queries import RECUSED
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.supervision.evaluations.due_queries import compute_opening_time
 from micro_projects.supervision.evaluations.models import EvaluationInvitation
 from micro_projects.supervision.evaluations.queries import is_silent
@@ -38,6 +39,9 @@ HELP = N_("尚有%(silent)d位居民未评价，可电话联系或发放问卷")
 AWAIT_START = N_("使用一段时间后，邀请居民评价")
 AWAIT_END = N_("等待受邀居民评价")
 HELPERS = frozenset({"worker", "affairs"})
+
+label_task("evaluation.answer", NC_("task", "评价项目成效"), Button.RATE)
+label_task("evaluation.collect", NC_("task", "收集居民评价"), Button.RECORD)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -15,12 +15,15 @@ from micro_projects.execution.next_steps.queries import build_record, select_rec
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import MOST
 from micro_projects.supervision.library.models import PastProject
 
 LESSON = N_("简要总结经验，供其他社区参考")
 _WORKER = frozenset({"worker"})
+
+label_task("library.write_lesson", NC_("task", "总结项目经验"), Button.WRITE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

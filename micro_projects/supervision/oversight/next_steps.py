@@ -11,7 +11,8 @@ from micro_projects.execution.next_steps.queries import build_record
 from micro_projects.execution.project.machine import TERMINABLE
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.supervision.oversight import rules, task_queries
 from micro_projects.supervision.oversight.findings.next_steps import list_finding_steps
 
@@ -27,6 +28,12 @@ GIVE_UP = N_("提请终止，由议事会决定是否继续等待")
 LONGEST_VACANCY = timedelta(days=30)
 AWAIT_VOLUNTEERS = N_("等待居民报名担任监督员")
 AWAIT_DRAW = N_("等待监督员抽签的公开号码")
+
+label_task("supervision.prepare_lot", NC_("task", "准备监督抽签"), Button.PREPARE)
+label_task("supervision.recruit", NC_("task", "招募居民监督员"), Button.INVITE)
+label_task("supervision.fill_vacancy", NC_("task", "招募居民监督员"), Button.INVITE)
+label_task("supervision.visit", NC_("task", "到现场查看"), Button.RECORD, detail="")
+label_task("supervision.volunteer", NC_("task", "报名参加监督"), Button.JOIN)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

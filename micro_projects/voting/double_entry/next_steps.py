@@ -16,7 +16,8 @@ from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.double_entry import queries
 from micro_projects.voting.paper.models import PaperFinish, PaperPass, PaperRun, PaperStub
 from micro_projects.voting.rounds.models import RollMark, Round
@@ -25,6 +26,11 @@ from micro_projects.voting.step_queries import list_resident_votes
 TAKE_BACK = N_("登记退回未使用的空白选票")
 ENTER = N_("录入纸质选票（每张由两人分别录入）")
 RULE = N_("%(count)s张选票的两次录入不一致，请对照原票裁定")
+
+label_task("round.paper.count", NC_("task", "清点纸质选票"), Button.RECORD, detail="")
+label_task("round.paper.enter", NC_("task", "录入纸质选票"), Button.ENTER)
+label_task("round.paper.take_back", NC_("task", "收回空白选票"), Button.RECORD, detail="")
+label_task("round.settle", NC_("task", "裁定录入差异"), Button.DECIDE)
 
 
 def iter_entry_steps(scope: Scope) -> Iterator[NextStep]:

@@ -18,7 +18,8 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes
 from micro_projects.voting.trustees import actions, queries, rules
 from micro_projects.voting.trustees.models import KeyShare
@@ -29,6 +30,10 @@ TAKE = N_("领取开票密钥份额（%(seat)s）")
 CONFIRM = N_("核对已抄录的开票密钥份额")
 RETURN = N_("交回开票密钥份额")
 _TRUSTEE = frozenset({"trustee"})
+
+label_task("round.take_share", NC_("task", "领取密钥份额"), Button.OPEN)
+label_task("round.confirm_share", NC_("task", "核对密钥份额"), Button.CHECK, detail="")
+label_task("round.return_share", NC_("task", "交回密钥份额"), Button.SUBMIT, detail="")
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

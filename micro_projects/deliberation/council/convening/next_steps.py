@@ -34,7 +34,8 @@ from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
 from micro_projects.deliberation.council.step_queries import OpenSession, link_rescheduling, load_sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.step_queries import (
     list_in_batches,
@@ -60,6 +61,13 @@ _PURPOSES = {
     "result.void": N_("%(title)s的作废动议"),
 }
 _MOST_NAMED = 3
+
+label_task("session.convene", NC_("task", "召集会议"), Button.SCHEDULE)
+label_task(CONVENE, NC_("task", "召集会议"), Button.SCHEDULE, N_("%(n)d项等待议事会表决"))
+label_task("session.reschedule", NC_("task", "调整会议时间"), Button.SCHEDULE)
+label_task(TOO_LATE, NC_("task", "调整会议时间"), Button.SCHEDULE, N_("会议时间晚于一项议题的表决期限"))
+label_task("session.convene_third", NC_("task", "召集第三次会议"), Button.SCHEDULE)
+label_task("session.support_request", NC_("task", "联署开会要求"), Button.DECIDE)
 
 
 def list_convening_steps(scope: Scope) -> list[NextStep]:

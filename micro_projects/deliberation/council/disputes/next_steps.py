@@ -21,7 +21,10 @@ from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
+
+label_task("session.decide_dispute", NC_("task", "核查纸面记录"), Button.CHECK)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -21,7 +21,8 @@ from micro_projects.deliberation.council.recusals import interest_queries
 from micro_projects.deliberation.council.seats import queries
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
 DECLARE = N_("申报利害关系（公开名单目前显示“尚未申报”）")
@@ -30,6 +31,12 @@ COUNT = N_("录入补选结果")
 CERTIFY = N_("确认补选结果")
 OFF_ROLL = N_("议事会成员%(name)s已不在名册上，请登记离任")
 ORGANISERS = frozenset({"committee", "worker"})
+
+label_task("seat.count", NC_("task", "录入补选结果"), Button.ENTER)
+label_task("seat.certify", NC_("task", "确认补选结果"), Button.CONFIRM)
+label_task("seat.announce", NC_("task", "公告补选"), Button.ARRANGE)
+label_task("seat.declare", NC_("task", "申报利害关系"), Button.WRITE)
+label_task("seat.end", NC_("task", "登记成员离任"), Button.RECORD)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

@@ -14,7 +14,8 @@ from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.cycles.next_steps import OpenBatch
 from micro_projects.deliberation.council.summaries import queries, rules
 from micro_projects.kernel.next_steps import Link, NextStep
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.step_queries import (
     list_in_batches,
 )
@@ -27,6 +28,10 @@ _WAITS = {
     **{status: rules.STATUSES[status] for status in ("running", "question", "merge", "missed")},
 }
 """In the other statuses, a step of screening or deliberation comes first."""
+
+label_task("cycle.request_session", NC_("task", "要求开会商议"), Button.REQUEST)
+label_task("cycle.summarise", NC_("task", "撰写商议小结"), Button.WRITE)
+label_task("cycle.follow_discussion", NC_("task", "关注公开讨论"), Button.VIEW)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

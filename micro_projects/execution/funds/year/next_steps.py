@@ -11,7 +11,10 @@ from micro_projects.cycles.labels import format_period
 from micro_projects.execution.funds.year import account_queries, open_items
 from micro_projects.execution.funds.year.correctable import OlderYearAccount
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
+
+label_task("funds.correct_account", NC_("task", "更正全年决算"), Button.EDIT)
 
 
 def is_incomplete(batch_count: int, positions: Iterable[open_items.ProjectPosition]) -> bool:

@@ -21,7 +21,8 @@ from micro_projects.execution.project.interest_queries import RECUSED
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.supervision.oversight.findings import review_queries, rules
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.machine import FINDING_STATES
@@ -32,6 +33,11 @@ TAKEN_OVER = N_("复查发现事项%(code)s（提出人已卸任）")
 RESIGN = N_("有利害关系的监督员辞任，改由他人复查")
 AWAY = N_("复查人暂时无法办理，须待其返岗或卸任。")
 CHASE = N_("督办逾期的发现事项%(code)s")
+
+label_task("finding.answer", NC_("task", "书面答复发现事项"), Button.ANSWER)
+label_task("finding.review", NC_("task", "复查发现事项"), Button.CHECK)
+label_task(TAKEN_OVER, NC_("task", "复查发现事项"), Button.CHECK, N_("提出人已卸任，改由您复查"))
+label_task("finding.chase", NC_("task", "督办逾期问题"), Button.VIEW)
 
 
 def list_finding_steps(scope: Scope) -> list[NextStep]:
