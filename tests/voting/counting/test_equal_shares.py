@@ -15,9 +15,7 @@ from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Tie
 from micro_projects.voting.counting.pabulib.reading import read
 from support.code import ROOT
 from support.plain_shares import RULES, chance_round, reference_winners
-
-FOLDER = ROOT.parent / "shared" / "data" / "pabulib"
-PUBLISHED = sorted(FOLDER.glob("*.pb"))
+from support.published_rounds import PUBLISHED, needs_published_rounds
 
 
 def outcomes(data: RoundData, rule: Rule) -> dict[str, str]:
@@ -64,7 +62,7 @@ def test_winners_and_order_match_pabutools(many_ties: bool) -> None:
         assert list(count(data, Rule("mes"), Ties("id")).winners) == by_pabutools(data), seed
 
 
-@pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
+@needs_published_rounds
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
 @pytest.mark.integration
 def test_winners_of_published_rounds_match_pabutools(path: Path) -> None:

@@ -13,9 +13,8 @@ from micro_projects.voting.counting.pabulib.distinct import distinct_ballots
 from micro_projects.voting.counting.pabulib.reading import read
 from micro_projects.voting.counting.pabulib.table import PlainRows, tables
 from micro_projects.voting.counting.round_data import in_order
-from support.code import ROOT
+from support.published_rounds import PUBLISHED, needs_published_rounds
 
-PUBLISHED = sorted((ROOT.parent / "shared" / "data" / "pabulib").glob("*.pb"))
 HEAD = "META\nkey;value\nbudget;100\nvote_type;{kind}\nrule;greedy\nPROJECTS\nproject_id;cost\na;60\nab;50\nb;7\nc;1\nVOTES\n"
 
 
@@ -84,7 +83,7 @@ def test_fast_parser_matches_row_by_row_parser(kind: str) -> None:
     assert 0 < refused < 120
 
 
-@pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
+@needs_published_rounds
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
 def test_published_rounds_use_fast_parser_with_same_ballots(path: object) -> None:
     source = path.read_bytes()  # type: ignore[attr-defined]

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from micro_projects.voting.counting.file_count import FileCount, count_file
+from support.published_rounds import FOLDER, needs_published_rounds
 
-FOLDER = Path(__file__).resolve().parents[4] / "shared" / "data" / "pabulib"
-pytestmark = pytest.mark.skipif(not FOLDER.is_dir(), reason="the published rounds are not beside the project")
+pytestmark = needs_published_rounds
 
 FILES = {
     "Poland_Gdynia_2021_Wielki_Kack__small": ("greedy_no_skip", 1043, 17, 5),

@@ -28,7 +28,7 @@ from micro_projects.voting.round_import import actions, batches
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.transactions import begin_write
-from support.code import ROOT
+from support.published_rounds import PUBLISHED, needs_published_rounds
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -50,9 +50,6 @@ voter_id;vote
 3;b
 4;b,c
 """
-FOLDER = ROOT.parent / "shared" / "data" / "pabulib"
-PUBLISHED = sorted(FOLDER.glob("*.pb"))
-needs_files = pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
 
 
 def import_file(story: VotingScenario, path: Path) -> str:
@@ -61,7 +58,7 @@ def import_file(story: VotingScenario, path: Path) -> str:
         return import_round(path, "FT-LH", by, now).code
 
 
-@needs_files
+@needs_published_rounds
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
 def test_imported_round_matches_official_votes_and_winners(
     story: VotingScenario, client: FlaskClient, path: Path
@@ -106,7 +103,7 @@ def _assert_stored_count_matches_file(round_: Round, path: Path) -> None:
     assert (ahead.scores, ahead.order, ahead.winners) == (stored.scores, stored.order, stored.winners)
 
 
-@needs_files
+@needs_published_rounds
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
 def test_imported_round_exports_with_same_result(
     story: VotingScenario, client: FlaskClient, path: Path
@@ -177,7 +174,7 @@ def test_invalid_round_json_is_refused_with_line_number(
     assert refused == "not_our_terms" or no.value.facts["line"] > 1
 
 
-@needs_files
+@needs_published_rounds
 def test_round_commands_import_and_export_every_format(story: VotingScenario) -> None:
     runner = story.app.test_cli_runner()
     path = next(p for p in PUBLISHED if "Gdynia" in p.name)
