@@ -282,7 +282,7 @@ def test_restoring_older_schema_rebuilds_derived_data(inside, settings, founded,
     db.session.execute(delete(SimilarTerm))
     db.session.commit()
     ballot.stamp_newest_migration(settings.database_url)
-    migrations.downgrade(db.engine, "0036")
+    migrations.downgrade(db.engine, "-1")
     backup.back_up(inside, tmp_path / "copy")
     with emptied() as app:
         backup.restore(app, tmp_path / "copy")

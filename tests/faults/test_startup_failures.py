@@ -36,7 +36,7 @@ def test_interrupted_upgrade_completes_on_next_start(inside, settings, founded, 
     Story(inside, clock, founded).begin().submitted()
     execute(delete(SimilarTerm))
     ballot.stamp_newest_migration(settings.database_url)
-    migrations.downgrade(db.engine, "0038")
+    migrations.downgrade(db.engine, "-1")
     execute(
         text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END")
     )

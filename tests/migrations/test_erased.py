@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
 
 
@@ -31,7 +31,7 @@ def test_migration_clears_household_and_login_of_erased_people_only(databases, d
                 sex="male",
                 **left,
             )
-    migrations.upgrade(engine)
+    migrations.upgrade(engine, "0040")
     with engine.connect() as connection:
 
         def find_person_ids(table: str, condition: str) -> list[int]:

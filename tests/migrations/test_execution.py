@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from support.old_rows import AT, OldRows, old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 CLOSED, RECTIFYING, SUSPENDED, PROCURING, EVALUATING = range(11, 16)
 AUTHOR, FIRM, SUPERVISOR, OFFICER = range(1, 5)
 
@@ -117,7 +117,7 @@ def test_projects_from_schema_0004_are_readable_after_upgrade(inside: Any) -> No
     check_acceptances()
     check_evaluations()
     db.session.remove()  # PostgreSQL waits for whoever still reads
-    migrations.downgrade(db.engine, "0004")
+    migrations.downgrade(db.engine, "0004")  # the only full downgrade with rows
     migrations.upgrade(db.engine)
     check_work_and_payments()
     check_evaluations()

@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 STORED = "SELECT i.seller, i.total, c.tax FROM invoice i JOIN invoice_correction c USING (payment_id)"
 
 

@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 STRANGER, MARKED, RESIDENT, SIGNED_IN = 1, 2, 3, 4
 
 
@@ -31,7 +31,7 @@ def test_migration_marks_staff_entered_objectors_not_on_roll_once(databases, dat
             fields = {"channel": "web" if person == SIGNED_IN else "letter", "standing": "affected"}
             own = {"id": number, "number": number, "code": str(number), "person_id": person}
             rows.put("objection", **own, **fields, state="withdrawn", office="officer", level=0)
-    migrations.upgrade(engine)
+    migrations.upgrade(engine, "0039")
     assert marked_objector_ids(engine) == [STRANGER, MARKED]
     migrations.downgrade(engine, "0037")
     assert marked_objector_ids(engine) == [MARKED]

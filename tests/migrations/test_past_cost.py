@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 OWED = {11: 0, 12: 7_000}
 
 
@@ -30,7 +30,7 @@ def test_migration_adds_amount_owed_to_past_project_cost(databases, database_kin
             rows.put("project", id=project, proposal_id=project + 10, state="closed", kind="goods")
             rows.put("settlement", project_id=project, paid=6_000, retention=500, owed=owed)
             rows.put("past_project", project_id=project, kind="goods", quantity=1_000, cost=6_500)
-    migrations.upgrade(engine)
+    migrations.upgrade(engine, "0036")
     assert costs(engine) == [6_500, 13_500]
     migrations.downgrade(engine, "0035")
     assert costs(engine) == [6_500, 6_500]

@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
-pytestmark = [pytest.mark.each_database, pytest.mark.repetition]
+pytestmark = pytest.mark.each_database
 KEPT = ("suspension", "seat_vacancy", "by_election")
 FIRST = {
     "suspension": {"ground": "defect", "text": "扶手松动", "state": "void"},

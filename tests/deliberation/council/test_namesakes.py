@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp_newest_migration
+from support.one_migration import downgrade_alone
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ONE, OTHER = "王伟（第3席）", "王伟（第7席）"
@@ -130,11 +130,14 @@ def test_signed_minutes_survive_name_correction(stood: Council) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.repetition
-def test_legacy_signed_minutes_survive_name_correction(stood: Council, database_url: str) -> None:
+def test_legacy_signed_minutes_survive_name_correction(stood: Council) -> None:
     db.session.rollback()
-    stamp_newest_migration(database_url)
-    migrations.downgrade(db.engine, "0032")
-    migrations.upgrade(db.engine)
+    if db.engine.dialect.name == "sqlite":  # it recreates the table, which these later triggers name
+        with db.engine.begin() as connection:
+            query = "SELECT name FROM sqlite_master WHERE name LIKE 'masked_%' AND instr(sql, 'minutes_suggestion')"
+            for trigger in connection.exec_driver_sql(query).scalars().all():
+                connection.exec_driver_sql(f"DROP TRIGGER {trigger}")
+    downgrade_alone("0033")
+    migrations.upgrade(db.engine, "0033")
     rename(stood, "陈改名", 5)
     assert still_signed(stood)

@@ -15,10 +15,9 @@ from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.extensions import db
-from micro_projects.ops import migrations
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.formatting import ZONE
-from support.ballot import stamp_newest_migration
+from support.one_migration import downgrade_alone
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -115,13 +114,9 @@ def test_repeat_period_skips_added_holidays(story, tmp_path):
 
 
 @pytest.mark.each_database
-@pytest.mark.repetition
-def test_downgrade_is_refused_after_holiday_extension(d1, database_url):
+def test_downgrade_is_refused_after_holiday_extension(d1):
     holidays.enter(FESTIVAL)
     before = times(d1)
-    db.session.close()
-    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="longer for holidays"):
-        migrations.downgrade(db.engine, "0046")
-    migrations.upgrade(db.engine)  # the steps before the refused one were taken
+        downgrade_alone("0047")
     assert times(d1) == before

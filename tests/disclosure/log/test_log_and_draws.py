@@ -21,13 +21,12 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.random_draw import draw
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import migrations
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp_newest_migration
 from support.founded import PASSWORD
 from support.hook_registration import register_for_test
+from support.one_migration import downgrade_alone
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -367,16 +366,13 @@ def test_draw_page_accepts_seed_and_reproduces_draw(story, client):
 
 
 @pytest.mark.integration
-@pytest.mark.repetition
-def test_downgrade_preserves_large_draw_candidates(story, database_url):
+def test_downgrade_preserves_large_draw_candidates(story):
     with begin_write() as now:
         prepared = random_draws.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, range(1, 1202), "骰子", now, now
         )
     before = draw_population.load_entrants(prepared.id)
-    db.session.rollback()
-    stamp_newest_migration(database_url)
-    migrations.downgrade(db.engine, "0026")
+    downgrade_alone("0027")
     assert dict(db.session.execute(text("SELECT code, member_id FROM lot_place")).all()) == before
     assert len(before) == 1201
 

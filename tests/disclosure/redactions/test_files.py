@@ -28,13 +28,14 @@ from micro_projects.disclosure.printouts import pdf_generation
 from micro_projects.disclosure.redactions import integrity, queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from micro_projects.ops import backup, migrations
+from micro_projects.ops import backup
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
 from support.client import read_refusal
+from support.one_migration import downgrade_alone
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
@@ -222,14 +223,11 @@ def test_destroyed_file_marker_is_refused_as_description(works: SupervisionScena
     assert read_refusal(pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)) == "no_alt"
 
 
-@pytest.mark.repetition
-def test_downgrade_exposing_redacted_file_is_refused(works, pages, database_url) -> None:
+def test_downgrade_exposing_redacted_file_is_refused(works, pages) -> None:
     report_posting_with_photo(works, pages)
     pages.sends("district", request_redaction(pages, NOTICE) + "/confirm")
-    db.session.rollback()
-    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="would serve again"):
-        migrations.downgrade(db.engine, "0042")
+        downgrade_alone("0043")
 
 
 def test_old_backup_does_not_restore_redacted_file(

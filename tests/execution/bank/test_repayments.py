@@ -28,7 +28,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp_newest_migration
+from support.one_migration import downgrade_alone
 from support.plain_sql import assert_sql_rejected, sql
 from support.state_cache import cached_state
 from support.terms import takes_office
@@ -222,15 +222,12 @@ def test_database_rejects_partial_repayment_or_incoming_share_match(bank: Bank) 
 
 
 @pytest.mark.each_database
-@pytest.mark.repetition
-def test_legacy_match_of_public_share_stays_valid_until_undone(bank: Bank, database_url: str) -> None:
+def test_legacy_match_of_public_share_stays_valid_until_undone(bank: Bank) -> None:
     import_lines(prepare_repaid_advance(bank), (2_520, "某人"))
-    db.session.close()
-    stamp_newest_migration(database_url)
-    migrations.downgrade(db.engine, "0044")
+    downgrade_alone("0046")
     sql(MATCH, act="reclaim", posted=2_520, line=2_520)
     db.session.close()
-    migrations.upgrade(db.engine)
+    migrations.upgrade(db.engine, "0046")
     assert (comparison(bank.cycle).bank.received, list(integrity.matches())) == (Money.yuan(2_520), [])
     with begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
@@ -239,14 +236,9 @@ def test_legacy_match_of_public_share_stays_valid_until_undone(bank: Bank, datab
 
 
 @pytest.mark.each_database
-@pytest.mark.repetition
-def test_downgrade_is_refused_while_full_repayment_is_matched(bank: Bank, database_url: str) -> None:
+def test_downgrade_is_refused_while_full_repayment_is_matched(bank: Bank) -> None:
     import_lines(prepare_repaid_advance(bank), (2_800, name(1)))
-    db.session.close()
-    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="line of the bank"):
-        migrations.downgrade(db.engine, "0045")
-    migrations.upgrade(db.engine)  # the steps before the refused one were taken
+        downgrade_alone("0046")
     submit_line_decision(bank, "1/1/undo")
-    db.session.close()
-    migrations.downgrade(db.engine, "0045")
+    downgrade_alone("0046")

@@ -40,11 +40,10 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import migrations
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.transactions import begin_write
 from support import published_schemas as schemas
-from support.ballot import stamp_newest_migration
+from support.one_migration import downgrade_alone
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -134,14 +133,11 @@ def test_mistyped_contribution_can_be_reversed_and_reentered(bank: Bank, tmp_pat
     assert_bundle_verifies(bank, tmp_path)
 
 
-@pytest.mark.repetition
-def test_downgrade_is_refused_once_income_was_reversed(bank: Bank, database_url: str) -> None:
+def test_downgrade_is_refused_once_income_was_reversed(bank: Bank) -> None:
     record_contribution(bank.born(), record_pledge(bank, 500), 500)
     reverse_latest_income(bank)
-    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="was struck"):
-        migrations.downgrade(db.engine, "0041")
-    migrations.upgrade(db.engine)  # the steps before the refused one were taken
+        downgrade_alone("0042")
     assert "已冲销" in read(bank, "", f"{MONEY}/strikes")
 
 

@@ -17,15 +17,14 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require
-from micro_projects.ops import migrations
 from micro_projects.server.scheduler import tick
 from micro_projects.voting import integrity, jobs
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions, enrolment, queries
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 from micro_projects.web.transactions import begin_write
-from support import ballot
 from support.client import Client
+from support.one_migration import downgrade_alone
 from support.statements import record_statements
 from support.voting import VotingScenario
 
@@ -173,14 +172,11 @@ def test_round_cannot_open_or_be_voided_until_all_voters_are_written(
         db.session.add(RoundEnrolment(round_id=story.round.id, part=9, entries="1"))
 
 
-@pytest.mark.repetition
 def test_downgrade_migration_writes_pending_voters(story: VotingScenario) -> None:
     roll = freeze_without_writing_voters(story, "household")
     with begin_write():
         enrolment.write_next_batch(story.round)
-    db.session.rollback()
-    ballot.stamp_newest_migration(db.engine.url.render_as_string(hide_password=False))
-    migrations.downgrade(db.engine, "0028")
+    downgrade_alone("0029")
     assert stored_voters() == roll
 
 
