@@ -1,9 +1,9 @@
 # make run               serve the demo at http://127.0.0.1:8000 (PORT=… for another port)
 # make tour              play one full cycle with a fast clock
 # make test              run the fast tests; needs only Python (TESTS=tests/voting for one folder)
-# make test-integration  run long scenarios, browser, fault, migration and PostgreSQL tests
-#                        (SHARD=1/2 for half of the plain scenarios; WORKERS=… for any test target)
-# make test-all          run both tiers, and repeat the business scenarios on PostgreSQL
+# make test-integration  run the other tests: scenarios, browser, faults, migrations and PostgreSQL
+#                        (ROTATION=1/4 for one part of those that rotate; WORKERS=… for any test target)
+# make test-all          run both tiers
 # make check             lint, type-check, and check imports, templates and translations
 # make docs              build the manual as a searchable site in site/
 # make bench             run the benchmarks (ONLY=… for one)
@@ -18,6 +18,7 @@ TESTS ?= tests
 PAGES = tests/browser/test_pages.py tests/browser/test_main_paths.py
 # Two workers: with more, the browser tests starve each other on small machines.
 WORKERS ?= 2
+ROTATION ?= $(SHARD)
 PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadgroup --no-loadscope-reorder
 CODE = micro_projects config.py $(wildcard wsgi.py)
 
@@ -42,7 +43,7 @@ test: setup-fast
 
 # These two need a browser, PostgreSQL and more: see scripts/system_packages.sh.
 test-integration: setup-test
-	@$(PYTEST) --tier integration $(if $(SHARD),--shard $(SHARD)) --durations=20 $(TESTS)
+	@$(PYTEST) --tier integration $(if $(ROTATION),--rotation $(ROTATION)) --durations=20 $(TESTS)
 
 test-all: setup-test
 	@$(PYTEST) --tier all --durations=20 $(TESTS)

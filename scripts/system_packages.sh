@@ -9,15 +9,15 @@ wanted=""
 for part in "$@"; do
     case "$part" in
         browser)
-            command -v chromium-headless-shell >/dev/null 2>&1 ||
+            if grep -q "^ID=debian" /etc/os-release 2>/dev/null; then
+                # Also beside full Chromium, which needs twice the CPU.
+                command -v chromium-headless-shell >/dev/null 2>&1 || wanted="$wanted chromium-headless-shell"
+            else
                 command -v chromium >/dev/null 2>&1 || command -v chromium-browser >/dev/null 2>&1 ||
-                command -v google-chrome >/dev/null 2>&1 ||
-                [ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] ||
-                if grep -q "^ID=debian" /etc/os-release 2>/dev/null; then
-                    wanted="$wanted chromium-headless-shell" # uses a third of full Chromium's resources per page
-                else
+                    command -v google-chrome >/dev/null 2>&1 ||
+                    [ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] ||
                     wanted="$wanted chromium"
-                fi
+            fi
             # Without a Chinese font every character is an empty box.
             if [ "$(uname)" = Linux ] && ! { command -v fc-list >/dev/null 2>&1 && fc-list :lang=zh | grep -q .; }; then
                 wanted="$wanted fonts-noto-cjk"

@@ -11,7 +11,7 @@ from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project import queries as project_queries
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 @pytest.fixture
@@ -21,6 +21,7 @@ def stage(app, founded, clock):
     demo_stage.close()
 
 
+@pytest.mark.each_database
 def test_a_proposal_becomes_a_paid_project(app, stage):
     year, idea = Year(stage, 2026), LAST_YEAR[0]
     year.open_cycle()

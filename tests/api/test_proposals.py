@@ -18,7 +18,7 @@ from micro_projects.web.transactions import begin_write
 from support.api import IDEA
 from support.statements import record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 def count_rows(model):

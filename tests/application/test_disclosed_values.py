@@ -21,6 +21,8 @@ from micro_projects.verification.verifying.readable.facts import FactRenderer
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions, load_vocabulary
 from support.disclosure_check import SCHEMAS
 
+pytestmark = pytest.mark.fast
+
 OWN_RENDERERS = ("pack", "period")
 """A batch's rules and a notice's period have tables and tests of their own."""
 MAP_KEYS = {

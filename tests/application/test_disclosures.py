@@ -24,6 +24,8 @@ from scripts import disclosures
 from support.code import files, nodes
 from support.disclosure_check import FORMS, SCHEMAS, faults
 
+pytestmark = pytest.mark.fast
+
 KINDS = [kind for module in modules("disclosures") for kind in module.KINDS]
 CODES = sorted(kind.code for kind in KINDS)
 MAKE = "run: .venv/bin/python scripts/disclosures.py"

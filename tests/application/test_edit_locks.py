@@ -9,10 +9,13 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import pytest
 from flask import Flask
 
 from micro_projects.web.forms import Form
 from support import code
+
+pytestmark = pytest.mark.fast
 
 EXEMPT = {
     "It adds a record and replaces none.": """

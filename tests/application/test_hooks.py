@@ -2,9 +2,13 @@
 
 import re
 
+import pytest
+
 from micro_projects import registry
 from micro_projects.kernel.hooks import Declaration
 from support.code import ROOT
+
+pytestmark = pytest.mark.fast
 
 
 def test_every_hook_is_documented_and_implemented(app):

@@ -7,9 +7,12 @@ import inspect
 import textwrap
 from typing import Any
 
+import pytest
 from flask import Flask
 
 from support.resubmission import LISTED
+
+pytestmark = pytest.mark.fast
 
 
 def test_every_post_view_redirects_unless_listed(app: Flask) -> None:

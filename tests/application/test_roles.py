@@ -41,7 +41,6 @@ LOGINS = (
     "worker9",
     "neighbour01",
 )
-MAIN_USERS = ("", "resident01", "moderator", "auditor")
 
 COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
 """The users whose queries are counted."""
@@ -128,8 +127,7 @@ def paged_endpoints(monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "login",
-    [pytest.param(login, marks=() if login in MAIN_USERS else pytest.mark.repetition) for login in LOGINS],
+    "login", [*LOGINS, pytest.param("auditor", marks=pytest.mark.postgres, id="postgres")]
 )
 def test_every_page_respects_access_and_query_budget_for_each_role(
     app: Flask, login: str, paged_endpoints

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from flask import Flask
 
 from micro_projects.web.access import GUARDED, TABLE
 from micro_projects.web.errors import PROBLEM
 from support.client import Client
 from support.statements import record_statements
+
+pytestmark = pytest.mark.fast
 
 FREE = {"static"}
 """Static assets: styles, scripts and the logo."""

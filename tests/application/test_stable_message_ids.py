@@ -24,6 +24,8 @@ from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.web.i18n.locale import in_english
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
+pytestmark = pytest.mark.fast
+
 
 @pytest.mark.parametrize(
     ("compared", "stored"),

@@ -12,6 +12,8 @@ from jinja2 import DictLoader, Environment, meta, nodes
 from support import code
 from support.code import ROOT
 
+pytestmark = pytest.mark.fast
+
 PROVIDED_BY_BASE = {"page_title"}
 """What base templates set on purpose for their pages."""
 CHOSEN_BY_VIEWS = ("_frame/page.html", "voting/booths/booth_frame.html")

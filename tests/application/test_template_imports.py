@@ -3,9 +3,12 @@
 import re
 from functools import cache
 
+import pytest
 from jinja2 import meta, nodes
 
 from support.code import ROOT
+
+pytestmark = pytest.mark.fast
 
 IMPORT = re.compile(r'{%-? (?:from|import) "([^"]+)"([^%]*)%}')
 

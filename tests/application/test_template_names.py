@@ -2,10 +2,13 @@
 
 import ast
 
+import pytest
 from jinja2 import nodes
 
 from support import code
 from support.code import ROOT
+
+pytestmark = pytest.mark.fast
 
 JINJAS = {"caller", "loop", "super"}
 

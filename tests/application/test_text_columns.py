@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+import pytest
 from sqlalchemy import String
 
 from micro_projects.db import user_text
@@ -10,6 +11,8 @@ from micro_projects.disclosure.facts import key_types
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 from support.valid_rows import checks
+
+pytestmark = pytest.mark.fast
 
 UNMASKED = Path(__file__).with_name("unmasked_columns.txt")
 IDENTIFIER = re.compile(r"(^|_)(hash|token|code|key|state|kind|role|path|url|office|channel)$")

@@ -11,6 +11,8 @@ from flask_babel import lazy_pgettext
 
 from support.code import ROOT
 
+pytestmark = pytest.mark.fast
+
 
 @pytest.fixture(scope="module")
 def translations() -> ModuleType:

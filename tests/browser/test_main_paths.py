@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from tests.browser.conftest import Person
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.essential]
 
 CYCLE, ROUND = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
 NEW = f"{CYCLE}/proposals/new"

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from tests.browser.conftest import Person
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.xdist_group("pages")]
+pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.xdist_group("pages"), pytest.mark.essential]
 
 COMMUNITY, CYCLE, ONE = "/c/FT-LH", "/c/FT-LH/2026", "FT-LH-2026-001"
 SESSION, ROUND = "/sessions/FT-LH-2026-S02", "/rounds/FT-LH-2026-R1"

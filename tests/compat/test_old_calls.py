@@ -11,6 +11,8 @@ from micro_projects.demo.old_signatures import accept_code_keyword, accept_singl
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 
+pytestmark = pytest.mark.fast
+
 
 @pytest.mark.founded
 def test_bulk_functions_still_accept_single_person(inside, founded, clock) -> None:

@@ -12,6 +12,8 @@ from flask import Flask
 from micro_projects.cli.main import register_commands
 from micro_projects.compat.legacy.calls import EVENTS, HOOKS, calls
 
+pytestmark = pytest.mark.fast
+
 HERE = Path(__file__).parent / "release_0_1_0"
 
 

@@ -4,7 +4,10 @@ from importlib import import_module
 
 import pytest
 
-pytestmark = pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
+pytestmark = [
+    pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning"),
+    pytest.mark.fast,
+]
 
 
 @pytest.mark.parametrize(

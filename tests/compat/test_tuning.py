@@ -10,7 +10,10 @@ from sqlalchemy import func, select
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 
-pytestmark = pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
+pytestmark = [
+    pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning"),
+    pytest.mark.fast,
+]
 
 
 def load(module):

@@ -75,7 +75,6 @@ def test_resident_keeps_the_destination_and_the_identity(app: Flask, visitor: Vi
     assert "修鱼池" in visitor.send(report, "/demo/enter", demo_role="resident").html
 
 
-@pytest.mark.repetition
 def test_unusual_proposals_in_the_pool_get_a_batch_a_category_and_a_price(
     app: Flask, visitor: Visitor, skip: Skip
 ) -> None:
@@ -131,7 +130,6 @@ def test_a_session_that_the_visitor_left_in_a_roll_call_is_finished(
         }
 
 
-@pytest.mark.repetition
 def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_stop_the_project(
     app: Flask, visitor: Visitor, skip: Skip
 ) -> None:
@@ -173,7 +171,6 @@ def test_a_failed_skip_says_why_blocks_no_other_community_and_can_be_resumed(app
     assert "梅林社区已进入下一阶段：正在公示商议结果" in skip("FT-ML", may_fail=True).text
 
 
-@pytest.mark.repetition
 def test_a_proposal_made_after_the_budget_year_gets_a_new_year(
     app: Flask, visitor: Visitor, skip: Skip
 ) -> None:

@@ -18,7 +18,6 @@ with run_path("tests/support/seeded_random.py")["seeded_by"]("tour"):
 
 
 @pytest.mark.slow
-@pytest.mark.repetition
 def test_tour_completes_cycle_through_retention():
     program = "from micro_projects.cli.main import cli; cli()"
     root = Path(__file__).parents[2]
@@ -31,7 +30,6 @@ def test_tour_completes_cycle_through_retention():
 
 
 @pytest.mark.slow
-@pytest.mark.repetition
 def test_the_simplified_tour_meets_its_targets():
     command = [
         sys.executable,

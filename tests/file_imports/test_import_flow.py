@@ -19,6 +19,8 @@ from micro_projects.web.models import ImportMapping
 from support.founded import PASSWORD
 from support.setup_workbooks import workbook
 
+pytestmark = pytest.mark.fast
+
 FOLDER = Path(__file__).with_name("workbooks")
 ROWS = [
     ["姓名", "证件号码", "哪一家", "网格", "电话"],

@@ -16,7 +16,7 @@ from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Stuck
 from micro_projects.demo.year import FIRST_DAYS, LAST_YEAR, MONEY, Year
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.essential]
 
 
 def submit_expecting_refusal(stage: Stage, login: str, path: str, action: str = "", **fields: str) -> Page:

@@ -32,7 +32,7 @@ from micro_projects.verification.verifying.command import verify
 from micro_projects.web.formatting import ZONE
 from support.ballot import stamp_newest_migration
 
-pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
+pytestmark = [pytest.mark.integration, pytest.mark.not_posted, pytest.mark.essential]
 BATCH = f"{PLACE}-2026"
 TEA, STEPS, BENCHES = (f"{BATCH}-00{number}" for number in range(1, 4))
 STAGES = {TEA: "tea party", STEPS: "step repair", BENCHES: "benches"}

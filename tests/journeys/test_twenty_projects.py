@@ -29,7 +29,6 @@ pytestmark = [
     pytest.mark.slow,
     pytest.mark.postgres,
     pytest.mark.xdist_group("twenty"),
-    pytest.mark.repetition("twenty"),
 ]
 MONEY = f"/c/{COMMUNITY}/2026/money"
 

@@ -11,7 +11,7 @@ from micro_projects.demo.founding import COMMUNITY
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 
-pytestmark = [pytest.mark.played, pytest.mark.slow]
+pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.essential]
 
 
 def test_simulated_year_ends_with_cycle_and_all_projects_closed(inside: Flask) -> None:

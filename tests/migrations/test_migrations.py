@@ -10,7 +10,6 @@ from sqlalchemy import NullPool, event, inspect
 
 from micro_projects.db.engine import create_engine
 from micro_projects.db.triggers import TRIGGERS
-from micro_projects.demo.filling import forget
 from micro_projects.extensions import Base
 from micro_projects.ops import migrations
 from micro_projects.ops.migration_triggers import TriggerFile
@@ -20,27 +19,19 @@ pytestmark = pytest.mark.each_database
 BODIES = "SELECT tgname, prosrc FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal"
 
 
-def migrate(url):
-    """Every migration, from a database without a single table."""
-    engine = create_engine(url, poolclass=NullPool)
-    forget(engine)
-    assert inspect(engine).get_table_names() == []
-    migrations.upgrade(engine, newest())
-    engine.dispose()
-
-
 @pytest.fixture
 def engine(databases, database_kind):
     """A migrated database: the migrations run once, each test has its copy."""
-    migrated_engine = create_engine(databases.fresh(database_kind, "migrated", migrate), poolclass=NullPool)
+    migrated_engine = create_engine(databases.at_schema(database_kind, newest()), poolclass=NullPool)
     yield migrated_engine
     migrated_engine.dispose()
 
 
+@pytest.mark.essential
 def test_migrated_schema_matches_models_and_missing_trigger_is_detected(engine):
     assert is_newest(engine)
     with engine.connect() as connection:
-        assert migrations.differences(connection) == []
+        assert migrations.differences(connection) == [], "Run .venv/bin/python scripts/migration.py NAME"
         if engine.dialect.name != "sqlite":  # there `differences` knows guards by their names only
             stored = dict(connection.exec_driver_sql(BODIES).all())
             assert stored == {
@@ -54,6 +45,7 @@ def test_migrated_schema_matches_models_and_missing_trigger_is_detected(engine):
         assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
+@pytest.mark.essential
 def test_direct_creation_gives_the_same_schema_as_the_migrations(engine, databases, database_kind):
     created = create_engine(databases.bare(database_kind), poolclass=NullPool)
     migrations.upgrade(created)
@@ -215,10 +207,12 @@ def test_schema_of_later_release_counts_as_up_to_date(engine):
     assert not is_newest(engine)
 
 
-def test_generated_boolean_default_is_valid_on_both_databases(engine, tmp_path, monkeypatch):
+def test_generated_boolean_default_is_valid_on_both_databases(
+    databases, database_kind, tmp_path, monkeypatch
+):
     shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
     monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
-    migrations.downgrade(engine, "0068")  # before `proposal.by_committee`
-    with engine.connect() as connection:
+    before_the_column = create_engine(databases.at_schema(database_kind, "0068"), poolclass=NullPool)
+    with before_the_column.connect() as connection:
         source = migrations.write(connection, "add_flag").read_text()
     assert re.search(r"by_committee.*server_default=sa\.false\(\)", source)

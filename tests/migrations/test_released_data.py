@@ -89,14 +89,14 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 @pytest.mark.parametrize(
     ("release", "gated"),
     [
-        pytest.param("0.1.0", {True, False}, marks=pytest.mark.repetition),
-        pytest.param("0.2.0", {True}, marks=pytest.mark.repetition),
-        pytest.param("1.0.0", {True}, marks=pytest.mark.repetition),
-        pytest.param("1.1.0", {True, False}, marks=pytest.mark.repetition),
-        pytest.param("1.2.0", {True, False}, marks=pytest.mark.repetition),
+        pytest.param("0.1.0", {True, False}, marks=pytest.mark.essential),
+        ("0.2.0", {True}),
+        ("1.0.0", {True}),
+        ("1.1.0", {True, False}),
+        ("1.2.0", {True, False}),
         ("1.3.0", {True, False}),
-        pytest.param("1.4.0", {True, False}, marks=pytest.mark.repetition),
-        ("1.4.0-council", {True, False}),
+        pytest.param("1.4.0", {True, False}, marks=pytest.mark.essential),
+        pytest.param("1.4.0-council", {True, False}, marks=pytest.mark.essential),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
@@ -124,7 +124,6 @@ def test_released_data_survives_upgrade_and_pages_open(
 
 
 @pytest.mark.slow
-@pytest.mark.repetition
 @pytest.mark.parametrize("release", sorted(path.name.removesuffix(".tar.xz") for path in DATA.glob("*.xz")))
 def test_released_data_is_backed_up_and_restored_without_upgrading_first(
     before: dict[str, Counter[Any]], environment: dict[str, str], home: Path, left: datetime, tmp_path: Path
@@ -184,6 +183,7 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     assert report["checked"]["council"] > 0
 
 
+@pytest.mark.essential
 @pytest.mark.parametrize("release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council"])
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
     status, report = run_verifier(DATA / f"{release}-bundle.zip")

@@ -21,6 +21,8 @@ from micro_projects.onboarding import setup_code
 from micro_projects.web import sole_community
 from micro_projects.web.i18n.messages import build_message, format_message
 
+pytestmark = pytest.mark.fast
+
 ANSWERS = COMMUNITY | PEOPLE | {"step": "3", "login": "admin", "password": PASSWORD}
 RESIDENT = {"name": "郑居民", "household": "5栋101", "adult": "y"}
 

@@ -15,7 +15,7 @@ from support import voids
 from support.founded import PASSWORD
 from support.voting import VotingScenario
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 def sign_in(client, login):

@@ -19,7 +19,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import PROPOSAL, record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 LIST = "/c/FT-LH/2026/proposals"
 
 

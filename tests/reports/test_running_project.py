@@ -9,7 +9,7 @@ from builders.projects import Works
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 @pytest.fixture

@@ -1,52 +1,33 @@
-"""Ordering keeps every test, builds the simulated year first and runs essential and long tests early."""
-
-from __future__ import annotations
+"""Ordering keeps every test, builds the simulated year first and runs long files early."""
 
 from random import Random
 from types import SimpleNamespace
-from typing import Any
 
 import pytest
 
 from support import order, tiers
 
+DURATIONS = {"pages": {"rotating": 90}, "long": {"fast": 20}, "longer": {"fast": 30}, "short": {"fast": 1}}
 
-def fake_item(file: str, *marks: str) -> Any:
+
+def fake_item(file, *marks):
     return SimpleNamespace(
-        path=tiers.TESTS / file, get_closest_marker=lambda name: name if name in marks else None
+        path=tiers.TESTS / file,
+        get_closest_marker=lambda name: name if name in marks else None,
+        iter_markers=lambda: [SimpleNamespace(name=name) for name in marks],
     )
 
 
-TESTS = [
-    fake_item("pages", "seeded", "slow"),
-    fake_item("pages", "seeded", "slow"),
-    fake_item("long", "slow"),
-    fake_item("long"),
-    fake_item("short"),
-    fake_item("short"),
-    fake_item("invariants/ledger"),
-]
-
-
 @pytest.mark.parametrize("seed", range(5))
-def test_order_starts_with_year_simulation_then_essential_and_slow_tests(seed):
-    shuffled = Random(seed).sample(TESTS, len(TESTS))
-    arranged = order.sort_tests(shuffled)
-    assert [item.path.name for item in arranged] == [
-        "pages",
-        "ledger",
-        "long",
-        "long",
-        "pages",
-        "short",
-        "short",
-    ]
-    assert sorted(map(id, arranged)) == sorted(map(id, TESTS))
-    shorts = [item for item in shuffled if item.path.name == "short"]
-    assert [item for item in arranged if item.path.name == "short"] == shorts
+def test_the_simulated_year_starts_first_and_its_other_tests_follow_the_long_files(seed):
+    items = [fake_item("pages", "seeded"), fake_item("pages", "seeded")]
+    items += [fake_item(file) for file in ("long", "long", "longer", "short")]
+    arranged = order.sort_tests(Random(seed).sample(items, len(items)), DURATIONS)
+    assert [item.path.name for item in arranged] == ["pages", "longer", "long", "long", "pages", "short"]
+    assert sorted(map(id, arranged)) == sorted(map(id, items))
 
 
-def test_other_files_keep_their_shuffled_order_so_that_none_is_always_last():
-    items = [fake_item("year", "played"), fake_item("short")]
-    assert order.sort_tests(items) == items
-    assert order.sort_tests(items[::-1]) == items[::-1]
+def test_short_and_new_files_keep_their_shuffled_order():
+    items = [fake_item("short"), fake_item("new")]
+    assert order.sort_tests(items, DURATIONS) == items
+    assert order.sort_tests(items[::-1], DURATIONS) == items[::-1]

@@ -1,26 +1,27 @@
-"""Sort tests into tiers by folder and marker.
+"""Sort tests into groups by folder, markers and fixtures.
 
-fast          rules and main paths; needs only Python (`make test`, plain `pytest`)
-integration   long scenarios, browser, faults, migrations, deployment, PostgreSQL where it matters
-postgres      the remaining business scenarios repeated on PostgreSQL (part of `make test-all`)
+fast        pure rules, guards, and database tests marked `fast`; needs only Python (`make test`, plain `pytest`)
+essential   the part of the integration tier that every CI run includes
+rotating    the rest of the integration tier, which CI takes in turns (rotation.py)
 """
 
 from __future__ import annotations
 
 import re
-import zlib
-from argparse import ArgumentTypeError
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from collections.abc import Sequence
 from pathlib import Path
 
+import pytest
+
 TESTS = Path(__file__).resolve().parent.parent
-TIERS = ("fast", "integration", "postgres")
+TIERS = ("fast", "integration")
+GROUPS = ("fast", "essential", "rotating")
 INTEGRATION_FOLDERS = {"browser", "demo", "deploy", "faults", "journeys", "migrations"}
-DATABASE_SPECIFIC_FOLDERS = {"deploy", "faults", "migrations"}
+ESSENTIAL_FOLDERS = {"application", "compat", "invariants"}
 NEVER_FAST_MARKERS = {"browser", "played", "postgres", "seeded", "slow"}
-CROSS_CUTTING_FOLDERS = INTEGRATION_FOLDERS | {"application", "compat"}
-CROSS_CUTTING_MARKERS = {"browser", "postgres"}
+DATABASE_MARKERS = {"each_database", "founded"}
+FIXTURE_MARKERS = {"browser": "browser", "databases": "integration"}
+"""Markers that a fixture implies. Every application has a database."""
 _FILE_MARKERS = re.compile(r"^pytestmark = (\[[^\]#]*|[^\n#]*)", re.MULTILINE)
 
 
@@ -29,55 +30,30 @@ def find_folder(path: Path) -> str:
     return path.relative_to(TESTS).parts[0] if TESTS in path.parents else ""
 
 
-def choose_tier(folder: str, markers: Collection[str]) -> str:
-    """Return the tier of a test with these markers in this top-level folder."""
-    repeated_on_postgres = "each_database" in markers and "postgres" in markers
-    if (
-        repeated_on_postgres
-        and "database_specific" not in markers
-        and folder not in DATABASE_SPECIFIC_FOLDERS
-    ):
-        return "postgres"
-    if folder in INTEGRATION_FOLDERS or NEVER_FAST_MARKERS.intersection(markers):
-        return "integration"
-    return "integration" if "integration" in markers and "fast" not in markers else "fast"
+def choose_group(folder: str, markers: Sequence[str]) -> str:
+    """Return the group of a test in this top-level folder. Its own markers come before its file's, and win."""
+    asked_tier = next((marker for marker in markers if marker in TIERS), None)
+    wants_fast = asked_tier == "fast" if asked_tier else DATABASE_MARKERS.isdisjoint(markers)
+    if wants_fast and folder not in INTEGRATION_FOLDERS and NEVER_FAST_MARKERS.isdisjoint(markers):
+        return "fast"
+    is_essential = asked_tier == "fast" or "essential" in markers or folder in ESSENTIAL_FOLDERS
+    return "essential" if is_essential else "rotating"
+
+
+def find_group(item: pytest.Item) -> str:
+    """Return the group of a collected test."""
+    fixtures = getattr(item, "fixturenames", ())
+    implied = [marker for fixture, marker in FIXTURE_MARKERS.items() if fixture in fixtures]
+    return choose_group(find_folder(item.path), [mark.name for mark in item.iter_markers()] + implied)
 
 
 def has_no_fast_tests(path: Path) -> bool:
     """Return whether a folder's name or a file's `pytestmark` rules out fast tests, without importing anything."""
-    markers: set[str] = set()
+    markers: list[str] = []
     if path.match("test_*.py"):
         source = path.read_text(encoding="utf-8")
-        if assignment := _FILE_MARKERS.search(source):
-            markers.update(re.findall(r"pytest\.mark\.(\w+)", assignment[1]))
         if "mark.fast" in source:
-            markers.add("fast")
-    return choose_tier(find_folder(path), markers) != "fast"
-
-
-@dataclass(frozen=True)
-class Shard:
-    """Share `number` of `count` of the integration tier's plain scenarios. Other tests belong to every shard."""
-
-    number: int
-    count: int
-
-    def includes(self, path: Path, markers: Collection[str]) -> bool:
-        """Return whether a test runs in this shard. A file's scenarios stay together, as they share cached states."""
-        folder = find_folder(path)
-        cross_cutting = folder in CROSS_CUTTING_FOLDERS or CROSS_CUTTING_MARKERS.intersection(markers)
-        if cross_cutting or choose_tier(folder, markers) != "integration":
-            return True
-        return zlib.crc32(path.relative_to(TESTS).as_posix().encode()) % self.count == self.number - 1
-
-    def choose_repetitions(self, test_ids: Iterable[str]) -> set[str]:
-        """Return this share of the tests marked `repetition`. They are dealt in turn, which spreads costly neighbours."""
-        return set(sorted(test_ids)[self.number - 1 :: self.count])
-
-
-def parse_shard(text: str) -> Shard:
-    """Parse the value of ``--shard``, such as ``1/2``."""
-    match = re.fullmatch(r"(\d+)/(\d+)", text)
-    if not match or not 1 <= int(match[1]) <= int(match[2]):
-        raise ArgumentTypeError(f"{text!r} is not a shard; give N/COUNT with N from 1 to COUNT, such as 1/2")
-    return Shard(int(match[1]), int(match[2]))
+            markers.append("fast")
+        if assignment := _FILE_MARKERS.search(source):
+            markers += re.findall(r"pytest\.mark\.(\w+)", assignment[1])
+    return choose_group(find_folder(path), markers) != "fast"

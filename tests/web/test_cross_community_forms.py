@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support.voting import VotingScenario
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.essential]
 
 
 @pytest.mark.parametrize("form", ["cycles/new", "forums/new", "council/new", "2026/groups"])

@@ -16,7 +16,7 @@ from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.voting import VotingScenario
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.essential]
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 @pytest.mark.parametrize(
@@ -28,6 +28,7 @@ def test_motion_to_advance_names_deciding_body(inside, clock, founded, resolve_b
     assert due.text.chinese().endswith(f"价格¥17,500.00）{ending}")
 
 
+@pytest.mark.each_database
 def test_proposal_advances_from_opinion_to_deliberation_notice(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:

@@ -15,7 +15,7 @@ from support.people import People
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 HERE = "/c/FT-LH/bank"
 OPENING = 90_000
 
@@ -31,6 +31,7 @@ def upload_statement(people: People, bank: Bank, opening: int, **paid: int) -> N
     assert answer.status_code == 303, answer.text
 
 
+@pytest.mark.each_database
 def test_partly_rejected_order_is_reordered_and_paid(bank: Bank, client: Client) -> None:
     """¥1,000 + ¥2,000 + ¥500 = ¥3,500 go out; ¥1,000 come back and go out once more; ¥86,500 are left of ¥90,000."""
     bank.to_execution()

@@ -13,13 +13,14 @@ from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 def get_project_balances(works: Works) -> dict[str, int]:
     return {kind: money.fen // 100 for kind, money in funds_queries.balances(works.project.id).items()}
 
 
+@pytest.mark.each_database
 def test_project_states_and_balances_from_approval_to_closing(works: Works) -> None:
     works.born()
     assert works.project.state == "funded"

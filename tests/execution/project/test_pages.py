@@ -12,7 +12,7 @@ from micro_projects.demo.founding import COMMUNITY
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 PEOPLE = ("resident05", SUPERVISOR, "contractor1", "contractor4", "worker1", "officer", "finance", "auditor")
 
 

@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 from support.terms import end_staff_role, takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration]
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.essential]
 
 
 def request_and_verify_advance(works: Works) -> None:

@@ -23,7 +23,7 @@ from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.integrity_checks import findings
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 COST = Money.yuan(6_000)
 

@@ -18,7 +18,7 @@ from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 @contextmanager

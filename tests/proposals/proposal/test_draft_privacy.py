@@ -11,7 +11,7 @@ from micro_projects.proposals.proposal import actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration]
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.essential]
 OTHERS = ("nobody", "resident02", "council01", "moderator", "committee", "affairs", "officer", "district")
 TITLE = "没有交出去的想法"
 

@@ -7,9 +7,10 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.kernel import canonical
 from micro_projects.proposals.proposal import queries
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
+@pytest.mark.each_database
 def test_notice_lists_all_proposals_but_only_screened_in_reach_deliberation(story: Story) -> None:
     unsupported = story.submitted()
     assert (unsupported.code, unsupported.state) == ("FT-LH-2026-001", "submitted")

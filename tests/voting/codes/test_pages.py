@@ -18,6 +18,8 @@ from support.client import Client
 from support.statements import record_statements
 from support.voting import VotingScenario
 
+pytestmark = pytest.mark.fast
+
 VISITOR, SIGNED_IN = 8, 12
 
 

@@ -16,7 +16,10 @@ from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from support import papers
 from support.voting import VotingScenario
 
+pytestmark = pytest.mark.fast
 
+
+@pytest.mark.each_database
 def test_paper_ballots_are_double_entered_and_counted_with_web_ballots(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     voting.cast_many([[a]] * 20, first=1)

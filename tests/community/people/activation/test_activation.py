@@ -17,7 +17,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 OWN = "三只猫坐在旧沙发上看雨停"
 AT = "/people/FT-LH/slips"
 

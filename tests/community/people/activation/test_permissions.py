@@ -12,7 +12,7 @@ from builders.visitors import Visits
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as activation_queries
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration]
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.essential]
 CHOSEN = "一句又长又好记的话可以吗"
 
 

@@ -16,6 +16,8 @@ from micro_projects.extensions import db
 from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 from micro_projects.supervision.audits.flags import audit_trail_queries
 
+pytestmark = pytest.mark.fast
+
 WAITING = f"/c/{PLACE}/requests"
 CONFIRM = f"/c/{PLACE}/admissions/confirm"
 LISTED = [

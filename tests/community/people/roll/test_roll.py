@@ -12,7 +12,7 @@ from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.tables import rows
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 HEAD = "姓名,证件号码,电话,户号,网格\n"
 GOOD = (
@@ -48,6 +48,7 @@ def size(app, place="FT-LH"):
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030"])
+@pytest.mark.each_database
 def test_a_good_file_is_previewed_then_put_on_the_roll(client, app, founded, encoding):
     sign_in(client, "worker1")
     answer = send(client, GOOD, encoding)

@@ -7,13 +7,14 @@ import pytest
 from support.client import read_refusal
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 def sign_in(client, login, password=PASSWORD):
     return client.post("/sign-in", data={"login": login, "password": password, "next": ""})
 
 
+@pytest.mark.each_database
 def test_correct_password_opens_task_list(client, founded):
     answer = sign_in(client, "resident01")
     assert answer.status_code == 303
