@@ -136,13 +136,15 @@ class NoticeListItem(NamedTuple):
     """Whether it announces a result (D3) while standard proposals of its batch are still being deliberated."""
 
 
-def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[NoticeListItem]:
+def notices(cycle_ids: Sequence[int], path: str, now: datetime, own_path: str = "") -> list[NoticeListItem]:
     """Return, oldest first, these cycles' notices of rules, proposals, deliberation and results, plus the 20
-    running notices under the area `path` that end soonest. Each comes with its subject and objection counts.
+    running notices under the area `path` that end soonest and all those of the community `own_path`.
+
+    Each comes with its subject and objection counts.
     """
     summaries: dict[int, NoticeListItem] = {}
     for notice, outage, leaves_standard, title, *counts in db.session.execute(
-        *_select_notices(cycle_ids, path, now)
+        *_select_notices(cycle_ids, path, now, own_path, with_own=bool(own_path))
     ):
         posted = NoticeSummary(notice.kind, notice.posted_at, notice.ends_at, *counts)
         posted = replace(
@@ -157,7 +159,9 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[NoticeLi
 
 
 @built_once
-def _select_notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
+def _select_notices(
+    cycle_ids: Sequence[int], path: str, now: datetime, own_path: str, *, with_own: bool
+) -> Select[*tuple[Any, ...]]:
     """Build the query for these cycles' main notices and the soonest-ending running notices under the area `path`.
 
     Rows are the notice, any outage it has not been extended for, `leaves_standard`, its project's title, and counts of
@@ -182,8 +186,13 @@ def _select_notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Selec
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
-    # a union lets each half use its index
-    notice_ids = union_all(select(Notice.id).where(gates), select(soonest.c.id))
+    own = (
+        [select(Notice.id).where(starts_with(Notice.path, own_path), Notice.ends_at > now)]
+        if with_own
+        else []
+    )
+    # a union lets each part use its index
+    notice_ids = union_all(select(Notice.id).where(gates), select(soonest.c.id), *own)
     states = ("screened_in", "deliberating", "deferred", "advanced", "on_ballot")
     undecided = select(ProposalCount.cycle_id).where(
         Notice.kind == "D3",
