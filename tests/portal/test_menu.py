@@ -5,6 +5,7 @@ from itertools import permutations
 
 import pytest
 
+from builders import cycles
 from micro_projects.community.places import queries as place_queries
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -14,9 +15,17 @@ pytestmark = pytest.mark.founded
 
 
 def read_menu(client, name="nav", path="/help"):
-    found = re.search(rf'<nav class="{name}".*?</nav>', client.get(path).text, re.S)
+    found = re.search(rf'<nav class="{name}".*?</nav>', client.get(path, follow_redirects=True).text, re.S)
     links = re.findall(r'<a href="([^"]+)"[^>]*>(.*?)</a>', found[0]) if found else []
     return {re.sub("<[^>]+>", "", label): url for url, label in links}
+
+
+def read_staff_pages(client):
+    """Return the staff's pages by label: each entry of the menu, or else its tabs."""
+    pages = {}
+    for label, url in read_menu(client, path="/desk").items():
+        pages |= read_menu(client, "job-tabs wrap", url) or {label: url}
+    return pages
 
 
 def sign_in(client, login):
@@ -79,7 +88,7 @@ def test_disabled_features_are_hidden_from_menu(app, client):
 )
 def test_staff_can_open_everything_in_their_menu(client, login, expected):
     sign_in(client, login)
-    urls = read_menu(client).values()
+    urls = read_staff_pages(client).values()
     assert expected in urls
     assert "/c/FT-LH/votes" not in urls
     assert [url for url in urls if client.get(url, follow_redirects=True).status_code != 200] == []
@@ -102,7 +111,8 @@ def test_no_entry_of_the_staff_menu_contains_anothers_name(inside, founded, clie
         takes_office(founded, "admin", role, "FT-LH")
     sign_in(client, "admin")
     client.post("/preferences", data={"lang": language})
-    labels = [label.lower() for label in read_menu(client)]
+    assert len(read_menu(client)) == 6
+    labels = [label.lower() for label in read_staff_pages(client)]
     assert len(labels) > 15
     assert [(one, other) for one, other in permutations(labels, 2) if one in other] == []
 
@@ -113,7 +123,15 @@ def test_shared_pages_keep_the_menu_of_the_side_that_staff_came_from(client):
     assert "工作台" in client.get("/").text
     assert "投票" in read_menu(client, path="/c/FT-LH/notices")
     client.get("/desk")
-    assert "窗口代办" in read_menu(client, path="/c/FT-LH/notices")
+    assert "居民" in read_menu(client, path="/c/FT-LH/notices")
+
+
+def test_plan_and_money_opens_the_plan_until_there_is_a_batch_to_count(inside, founded, clock, client):
+    sign_in(client, "moderator")
+    assert list(read_menu(client)) == ["待办", "进度看板", "会议", "计划和资金"]
+    assert read_menu(client)["计划和资金"] == "/c/FT-LH/cycles/new"
+    cycles.opened(founded, clock.now())
+    assert read_menu(client)["计划和资金"] == "/reports/FT-LH"
 
 
 def test_help_opens_on_the_readers_role(client):

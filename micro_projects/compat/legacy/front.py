@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects.community.places.models import Place
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.portal.menu import Link, list_jobs
 from micro_projects.portal.models import SearchEntry
 from micro_projects.portal.search_index import project_funded
 from micro_projects.portal.search_queries import search_any
@@ -30,3 +32,13 @@ def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) 
     query.
     """
     return search_any([terms] if terms else [], [kind] if kind else [], path, before, limit)
+
+
+# From portal.menu
+
+MOST_STAFF_ENTRIES = 8
+
+
+def build_staff_links(who: Actor | None, place: Place | None) -> list[Link]:
+    """Return the menu for a user's roles."""
+    return [Link(job.label, job.url, job.icon, job.current) for job in list_jobs(who, place)]

@@ -117,6 +117,9 @@ def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
         "site_identity": site_identity.UNSET,
         "nav": NAV,
         "nav_more": [{"label": "帮助和代办", "url": "/help", "icon": "", "current": False}],
+        "nav_jobs": [{"label": "待办", "url": "/desk", "icon": "tasks", "current": False, "pages": []}]
+        if signed_in
+        else [],
         "nav_staff": [{"label": "待办", "url": "/desk", "icon": "", "current": False}] if signed_in else [],
         "my_community": SimpleNamespace(name="莲花社区", phone="0000-1234567", needs_id_number=True),
         "uses_feature": lambda feature: True,
