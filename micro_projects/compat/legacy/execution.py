@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from flask_babel import gettext as _
 from sqlalchemy import func, select
 
 from micro_projects.execution.bank.models import BankLine, BankStatement
@@ -13,10 +14,12 @@ from micro_projects.execution.funds.top_ups.queries import PendingTopUp, to_conf
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.conditions import advance_left
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.web.formatting import day, format_yuan
 
 # From execution.bank.statements.queries
 
@@ -88,3 +91,25 @@ ALL_APART_BEFORE = N_(
     "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
 )
 """No longer sent; retained so that stored notifications can still be translated."""
+
+
+# From execution.project.news
+
+
+def list_milestones(page: ProjectPage) -> list[dict[str, str]]:
+    """Return timeline items for the stages that a project has reached, newest first."""
+    project = page.project
+    has_started = project.state not in ("approved", "funded", "procuring", "contracted", "terminated")
+    started_on = page.contract.starts_on if page.contract and has_started and not project.purchase else None
+    budget = format_yuan(project.approved)
+    cost = format_yuan(page.contracted_now - page.advances_owed)
+    milestones = (
+        (None if project.is_imported else project.born_at, _("已立项，预算%(amount)s", amount=budget)),
+        (started_on, _("项目开始实施")),
+        (page.pause.at if page.pause else None, _("项目暂停实施")),
+        (page.acceptance.confirmed_at if page.acceptance else None, _("项目完成，验收合格")),
+        (project.state_since if project.state == "terminated" else None, _("项目已终止")),
+        (page.settlement.at if page.settlement else None, _("决算完成，实际花费%(amount)s", amount=cost)),
+        (page.result.closed_at if page.result else None, _("居民评价结果公布")),
+    )
+    return [{"when": day(at, weekday=False), "title": title} for at, title in reversed(milestones) if at]

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
+from flask_babel import pgettext
 from sqlalchemy import select
 from wtforms.fields import SelectChoice
 
@@ -15,6 +16,7 @@ from micro_projects.disclosure.log.models import NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.due_queries import WaitingProposal, approvals
+from micro_projects.proposals.hookspecs import Delivery
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.proposal import outstanding_queries
 from micro_projects.proposals.proposal.models import Decision, Proposal
@@ -104,3 +106,39 @@ ORDERED_BEFORE = N_(
     "公示一天，没有成立的异议就开工；议事会下次会议决定是否追认。"
 )
 """Former wording, retained so that stored notices can still be translated."""
+
+
+# From proposals.proposal.journey
+
+_REACHED = {
+    **dict.fromkeys(("pooled", "submitted", "seconded", "screened_in"), (0, "now")),
+    **dict.fromkeys(("not_seconded", "screened_out"), (0, "stopped")),
+    **dict.fromkeys(("deliberating", "deferred", "advanced"), (1, "now")),
+    **dict.fromkeys(("not_advanced", "referred"), (1, "stopped")),
+    **dict.fromkeys(("on_ballot", "selected", "reconsidering"), (2, "now")),
+    **dict.fromkeys(("not_funded", "refused", "refused_finally"), (2, "stopped")),
+    "approved": (3, "now"),
+}
+"""By state: the last stage reached, and its position. Other proposals left this route or never took it."""
+
+
+def build_stage_line(state: str, delivery: Delivery | None) -> list[tuple[str, str]]:
+    """Return each stage's name with ``past``, ``now``, ``stopped`` or ``next``."""
+    if state not in _REACHED:
+        return []
+    names = (
+        pgettext("journey", "提议"),
+        pgettext("journey", "商议"),
+        pgettext("journey", "决议"),
+        pgettext("journey", "实施"),
+        pgettext("journey", "完成"),
+    )
+    if delivery and delivery.ending:
+        return [(name, "past") for name in names]
+    reached, position = _REACHED[state]
+    if delivery and delivery.is_stopped:
+        position = "stopped"
+    return [
+        (name, "past" if index < reached else position if index == reached else "next")
+        for index, name in enumerate(names)
+    ]

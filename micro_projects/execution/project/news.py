@@ -1,4 +1,4 @@
-"""A project's news: its milestones in a resident's words, and its latest entries in the public log."""
+"""A project's news: its latest entries in the public log."""
 
 from __future__ import annotations
 
@@ -13,30 +13,10 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.masks.queries import mask_title
 from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.extensions import db
-from micro_projects.web.formatting import day, format_yuan, shorten_amounts
+from micro_projects.web.formatting import day, shorten_amounts
 
 LATEST = 3
-
-
-def list_milestones(page: ProjectPage) -> list[dict[str, str]]:
-    """Return timeline items for the stages that a project has reached, newest first."""
-    project = page.project
-    has_started = project.state not in ("approved", "funded", "procuring", "contracted", "terminated")
-    started_on = page.contract.starts_on if page.contract and has_started and not project.purchase else None
-    budget = format_yuan(project.approved)
-    cost = format_yuan(page.contracted_now - page.advances_owed)
-    milestones = (
-        (None if project.is_imported else project.born_at, _("已立项，预算%(amount)s", amount=budget)),
-        (started_on, _("项目开始实施")),
-        (page.pause.at if page.pause else None, _("项目暂停实施")),
-        (page.acceptance.confirmed_at if page.acceptance else None, _("项目完成，验收合格")),
-        (project.state_since if project.state == "terminated" else None, _("项目已终止")),
-        (page.settlement.at if page.settlement else None, _("决算完成，实际花费%(amount)s", amount=cost)),
-        (page.result.closed_at if page.result else None, _("居民评价结果公布")),
-    )
-    return [{"when": day(at, weekday=False), "title": title} for at, title in reversed(milestones) if at]
 
 
 def omit_name(text: str, code: str, title: str) -> str:

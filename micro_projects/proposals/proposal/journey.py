@@ -1,4 +1,4 @@
-"""A proposal's way from idea to finished project: its line of stages and what comes next."""
+"""A proposal's way from idea to finished project: what became of it and what comes next."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from flask_babel import gettext as _
-from flask_babel import pgettext
 
 from micro_projects.community.next_steps.outlook import describe_next_date
 from micro_projects.disclosure.log.models import Notice
@@ -17,45 +16,12 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.web.formatting import day, last_minute
 
-_REACHED = {
-    **dict.fromkeys(("pooled", "submitted", "seconded", "screened_in"), (0, "now")),
-    **dict.fromkeys(("not_seconded", "screened_out"), (0, "stopped")),
-    **dict.fromkeys(("deliberating", "deferred", "advanced"), (1, "now")),
-    **dict.fromkeys(("not_advanced", "referred"), (1, "stopped")),
-    **dict.fromkeys(("on_ballot", "selected", "reconsidering"), (2, "now")),
-    **dict.fromkeys(("not_funded", "refused", "refused_finally"), (2, "stopped")),
-    "approved": (3, "now"),
-}
-"""By state: the last stage reached, and its position. Other proposals left this route or never took it."""
-
 
 def find_delivery(
     proposal: Proposal, timeline: Iterable[Mapping[str, object]], now: datetime
 ) -> Delivery | None:
     """Return what became of the proposal's project, if its timeline has one."""
     return hookspecs.describe_delivery(proposal, now) if any("project" in row for row in timeline) else None
-
-
-def build_stage_line(state: str, delivery: Delivery | None) -> list[tuple[str, str]]:
-    """Return each stage's name with ``past``, ``now``, ``stopped`` or ``next``."""
-    if state not in _REACHED:
-        return []
-    names = (
-        pgettext("journey", "提议"),
-        pgettext("journey", "商议"),
-        pgettext("journey", "决议"),
-        pgettext("journey", "实施"),
-        pgettext("journey", "完成"),
-    )
-    if delivery and delivery.ending:
-        return [(name, "past") for name in names]
-    reached, position = _REACHED[state]
-    if delivery and delivery.is_stopped:
-        position = "stopped"
-    return [
-        (name, "past" if index < reached else position if index == reached else "next")
-        for index, name in enumerate(names)
-    ]
 
 
 def describe_outlook(

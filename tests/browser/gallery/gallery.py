@@ -16,6 +16,7 @@ from typing import Any
 from babel.messages.pofile import read_po
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
+from micro_projects.cycles.diagram_rules import Position, Step
 from micro_projects.kernel.money import Money
 from micro_projects.web import site_identity
 from micro_projects.web.formatting import (
@@ -74,6 +75,30 @@ def show_last_minute(at: datetime) -> str:
     return f"{show_day(at - timedelta(days=1))} 24:00" if (at.hour, at.minute) == (0, 0) else show_moment(at)
 
 
+def list_diagrams() -> list[SimpleNamespace]:
+    """The cycle under way, before its start, ended, held, lost, and for an urgent project that is paused."""
+    positions = (
+        Position(3),
+        Position(-1),
+        Position(7),
+        Position(1, "held"),
+        Position(4, "stopped"),
+        Position(6, "paused", range(6)),
+    )
+
+    def build_step(position: Position, index: int) -> Step:
+        state = position.get_state(index)
+        posted_at = datetime(2026, 10, 12, tzinfo=UTC) if index % 2 and state == "past" else None
+        return Step(
+            state, "#" if posted_at else "", days_left=5 if state == "now" else None, posted_at=posted_at
+        )
+
+    return [
+        SimpleNamespace(steps=[build_step(position, index) for index in range(7)], batch=None)
+        for position in positions
+    ]
+
+
 def environment(lang: str = "zh") -> Environment:
     """Jinja as the application sets it up, with strict names."""
     jinja = Environment(
@@ -90,6 +115,7 @@ def environment(lang: str = "zh") -> Environment:
     )
     jinja.filters |= {"money": str, "day": show_day, "moment": show_moment, "last_minute": show_last_minute}
     jinja.filters |= {
+        "brief_day": lambda at: f"{at.month}月{at.day}日",
         "named": get_place_name,
         "yuan": format_yuan,
         "spoken": format_spoken_money,
@@ -133,6 +159,7 @@ def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
         "today": date(2026, 11, 24),
         "now": datetime(2026, 11, 24, 18, 0, tzinfo=UTC),
         "Money": Money,
+        "diagrams": list_diagrams(),
         **samples(),
     }
 
