@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -50,6 +51,7 @@ PRESETS = {
             seconders=2,
             no_objection_box=True,
             small_council=True,
+            evaluation_for_all=True,
         ),
     ),
 }
@@ -62,6 +64,16 @@ def build_ruleset(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> 
     if budget is None:
         return ruleset
     return fit_to_budget(replace(ruleset, pool=budget.fen))
+
+
+def offer_new_rules(ruleset: Ruleset, preset: str, earlier: Iterable[Ruleset]) -> Ruleset:
+    """Return the rules to suggest for a new plan, with what the preset has gained since the community was founded.
+
+    A community that had such a rule in an `earlier` plan and dropped it is not offered it again.
+    """
+    if PRESETS[preset].pack.evaluation_for_all and not any(rules.evaluation_for_all for rules in earlier):
+        return replace(ruleset, evaluation_for_all=True)
+    return ruleset
 
 
 def fit_to_budget(ruleset: Ruleset) -> Ruleset:

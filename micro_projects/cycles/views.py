@@ -17,7 +17,7 @@ from micro_projects.cycles import actions, hookspecs, plan_form_help, queries, r
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import OpenCycle, PlanCycle, build_initial_data, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset
+from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset, offer_new_rules
 from micro_projects.cycles.ruleset import display, validation
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
@@ -72,6 +72,7 @@ def _build_plan_form(community: Place) -> PlanCycle:
         )
         preset = build_ruleset(community.preset or DEFAULT_PRESET, community.first_budget)
         ruleset = next((cycle.pack for cycle in earlier), preset)
+    ruleset = offer_new_rules(ruleset, community.preset or DEFAULT_PRESET, (cycle.pack for cycle in cycles))
     earliest = schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now())
     return PlanCycle(data=build_initial_data(year, today, ruleset, earliest))
 

@@ -28,6 +28,7 @@ from micro_projects.disclosure.notices import current_text, headings
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
 from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.disclosure.objections import holds
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
@@ -43,6 +44,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_version
+from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import pages as round_pages
@@ -88,6 +90,14 @@ class ShareContent(NamedTuple):
     photo: File | None = None
 
 
+def _invite_ratings(code: str) -> str:
+    """Return the request to rate a project. It promises the whole group a say only if everybody is invited."""
+    evaluation = evaluation_queries.newest(project_queries.project(code).id)
+    if evaluation and evaluation.invites_everybody:
+        return str(_("正在征求居民评价，欢迎您来打分。"))
+    return str(_("正在抽样征求居民评价。未受邀的居民也可打分，另行统计。"))
+
+
 def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
     page = proposal_page_queries.load_proposal_page(code)
@@ -100,7 +110,7 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     if delivery and (ending := delivery.ending):
         summary = _("这件事办成了，感谢每一位出力的邻居！") if ending.is_success else ending.sentence
         content = _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
-        invitation = _("正在征求居民评价，欢迎您来打分。") if delivery.takes_ratings else ""
+        invitation = _invite_ratings(code) if delivery.takes_ratings else ""
         return content._replace(projects=ending.figures, photo=ending.photo, deadline=invitation)
     hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)

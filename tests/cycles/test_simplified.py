@@ -42,6 +42,7 @@ def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
     added = {entry.name for entry in SIMPLIFIED.entries} | {
         "committee_proposals",
         "evaluation_by_roll",
+        "evaluation_for_all",
         "negative_list",
         "posting_photo_optional",
         "prior_review_body",

@@ -47,6 +47,7 @@ _OMITTED: dict[str, Any] = {
     "streamlined": False,
     "no_objection_box": False,
     "small_council": False,
+    "evaluation_for_all": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
 
@@ -171,6 +172,7 @@ class Ruleset:
     streamlined: bool = False
     no_objection_box: bool = False
     small_council: bool = False
+    evaluation_for_all: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

@@ -45,9 +45,11 @@ class Evaluation(Base):
     reminded_at: Mapped[datetime | None]
     closed_at: Mapped[datetime | None]
     asked: Mapped[int]
-    """The number of residents drawn and invited."""
+    """The number of residents invited."""
+    asked_later: Mapped[int] = mapped_column(default=0, server_default="0")
+    """How many of them became eligible after an ``open`` evaluation began. Each is invited on answering."""
     selection: Mapped[str] = mapped_column(default="", server_default="")
-    """``everybody`` or ``sample`` if they were invited without a public draw."""
+    """Without a public draw: ``sample``, ``everybody`` on a small roll, or ``open`` under `evaluation_for_all`."""
     answers: Mapped[int | None]
     """How many of them answered; like the fields below, set when the evaluation closes."""
     yes: Mapped[int | None]
@@ -60,6 +62,15 @@ class Evaluation(Base):
     """Answers from residents who were not drawn; always counted separately."""
     own_yes: Mapped[int | None]
     own_satisfaction: Mapped[int | None]
+    staff_answers: Mapped[int | None]
+    """How many of an ``open`` evaluation's `answers` were entered by staff."""
+    staff_yes: Mapped[int | None]
+    """How many of those say "solved"; None if they, or the other answers, are too few to stay anonymous."""
+
+    @property
+    def invites_everybody(self) -> bool:
+        """Whether there is no sample, and so no estimate for those who did not answer."""
+        return self.selection in ("everybody", "open")
 
 
 never_deleted("evaluation")
@@ -67,5 +78,9 @@ add_check_trigger(
     "evaluation_closed",
     "evaluation",
     when="UPDATE",
-    sqlite_if="OLD.closed_at IS NOT NULL OR NEW.asked <> OLD.asked OR NEW.project_id <> OLD.project_id",
+    sqlite_if=(
+        "OLD.closed_at IS NOT NULL OR NEW.project_id <> OLD.project_id OR NEW.selection <> OLD.selection "
+        "OR NEW.asked - NEW.asked_later <> OLD.asked - OLD.asked_later OR NEW.asked < OLD.asked "
+        "OR (NEW.asked > OLD.asked AND OLD.selection <> 'open')"
+    ),
 )

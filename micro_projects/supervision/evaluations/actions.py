@@ -29,6 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.supervision.evaluations import hookspecs, notifications, queries, replacement, rules
+from micro_projects.supervision.evaluations.due_queries import compute_min_answers
 from micro_projects.supervision.evaluations.models import EvaluationDraw, EvaluationInvitation
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.web.access import permit
@@ -46,6 +47,10 @@ _SAMPLE_INVITED = N_(
 )
 _RESULT_UNDRAWN = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
+)
+_RESULT_OPEN = N_(
+    "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了全部%(asked)d位居民，%(answers)d人回答（工作人员代录%(staff)d份），"
+    "其中%(yes)d人说问题解决了。结果只反映回答者的看法。"
 )
 _RESULT_UNDRAWN_FEW = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，只有%(answers)d人回答，不作结论。"
@@ -168,37 +173,48 @@ def needs_public_draw(project: Project) -> bool:
     """Return whether this project's respondents are drawn with a public number."""
     ruleset = get_ruleset(project)
     return rules.needs_public_draw(
-        simplified=project.simplified, streamlined=ruleset.streamlined, small_council=ruleset.small_council
+        simplified=project.simplified,
+        streamlined=ruleset.streamlined,
+        small_council=ruleset.small_council,
+        for_all=ruleset.evaluation_for_all,
     )
 
 
 def begin_without_draw(by: Actor, project: Project, number: int, now: datetime) -> Evaluation:
-    """Open an evaluation that needs no draw, inviting everybody on a small roll and otherwise a random sample."""
+    """Open an evaluation that needs no draw, inviting everybody or a random sample."""
     permit(by, "evaluation.begin", project.place_id, project.path)
     require(not needs_public_draw(project), WRONG_STATE)
-    limit = get_ruleset(project).evaluation_asked
-    eligible = queries.population(project, limit + 1).people  # so that "everybody" means the whole roll
-    is_everybody = len(eligible) <= limit
-    people = eligible if is_everybody else SystemRandom().sample(eligible, limit)
-    chosen = queries.list_roll_entries(project.place_id, people)
-    evaluation = _open_evaluation(
-        by, project, number, chosen, now, selection="everybody" if is_everybody else "sample"
-    )
+    selection, chosen, eligible = _choose_without_draw(project)
+    evaluation = _open_evaluation(by, project, number, chosen, now, selection=selection)
     params = {"code": project.code, "title": project.title, "number": number, "asked": len(chosen)}
     message = (
         build_message(_ALL_INVITED, **params)
-        if is_everybody
-        else build_message(_SAMPLE_INVITED, **params, eligible=len(eligible))
+        if evaluation.invites_everybody
+        else build_message(_SAMPLE_INVITED, **params, eligible=eligible)
     )
     facts = {
         "asked": len(chosen),
-        "eligible_residents": len(eligible),
-        "everybody_asked": is_everybody,
+        "eligible_residents": eligible,
+        "everybody_asked": evaluation.invites_everybody,
         "number": number,
         "until": evaluation.closes_at.isoformat(),
     }
     disclose_about(project, "evaluation.invited", message, at=now, facts=facts)
     return evaluation
+
+
+def _choose_without_draw(project: Project) -> tuple[str, list[queries.DrawnResident], int]:
+    """Return the kind of selection, the invitees, and the number of eligible residents."""
+    ruleset = get_ruleset(project)
+    if ruleset.evaluation_for_all:
+        chosen = queries.list_eligible_entries(project)
+        return "open", chosen, len(chosen)
+    limit = ruleset.evaluation_asked
+    eligible = queries.population(project, limit + 1).people  # so that "everybody" means the whole roll
+    is_everybody = len(eligible) <= limit
+    people = eligible if is_everybody else SystemRandom().sample(eligible, limit)
+    chosen = queries.list_roll_entries(project.place_id, people)
+    return "everybody" if is_everybody else "sample", chosen, len(eligible)
 
 
 def _open_evaluation(
@@ -271,11 +287,16 @@ def _store_invitations(made: Evaluation, chosen: list[queries.DrawnResident]) ->
 
 
 def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
-    """Send the single reminder to invited residents who have not answered."""
+    """Send the single reminder to invited residents who have not answered.
+
+    A whole roll is not reminded once there are enough answers for a verdict.
+    """
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
+    min_answers = compute_min_answers(get_ruleset(project), made.asked)
+    has_enough = made.selection == "open" and queries.count_answers(made.id) >= min_answers
     message = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
-    silent = [resident.person_id for resident in queries.list_pending_invitees(made.id)]
+    silent = [] if has_enough else [resident.person_id for resident in queries.list_pending_invitees(made.id)]
     send_notification(silent, message, notifications.build_answer_url(project), now)
     audit_trail.write_audit_entry(
         by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent)
@@ -291,9 +312,7 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     ruleset = get_ruleset(project)
     findings = parties.open_findings(project)
     tallies = queries.load_tallies(made.id)
-    min_answers = ruleset.evaluation_least
-    if ruleset.evaluation_by_roll:
-        min_answers = rules.scale_min_answers(min_answers, made.asked, ruleset.evaluation_asked)
+    min_answers = compute_min_answers(ruleset, made.asked)
     _store_results(made, tallies[True], tallies[False], ruleset.solved, min_answers)
     made.closed_at = now
     replacement.delete_links(made.id)
@@ -313,7 +332,7 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         "solved_from": ruleset.solved,
     }
     if made.selection:
-        facts |= {"everybody_asked": made.selection == "everybody", **_build_feedback_facts(project)}
+        facts |= {"everybody_asked": made.invites_everybody, **_build_feedback_facts(project)}
     notice_actions.post_notice(
         by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
     )
@@ -348,6 +367,12 @@ def _store_results(
     if rules.solved(volunteers, share, min_answers) is not None:
         evaluation.own_yes = volunteers.yes
         evaluation.own_satisfaction = volunteers.marks
+    if evaluation.selection == "open":
+        evaluation.staff_answers, staff_yes = queries.count_staff_answers(evaluation.id)
+        if evaluation.solved is not None and rules.may_split_answers(
+            invited.answers, evaluation.staff_answers
+        ):
+            evaluation.staff_yes = staff_yes
 
 
 def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
@@ -361,8 +386,12 @@ def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
             evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction
         ),
     }
-    if evaluation.yes is not None and evaluation.answers and evaluation.selection != "everybody":
+    if evaluation.yes is not None and evaluation.answers and not evaluation.invites_everybody:
         facts["share_low"], facts["share_high"] = rules.interval(evaluation.yes, evaluation.answers)
+    if evaluation.selection == "open":
+        facts |= {"asked_later": evaluation.asked_later, "staff_answers": evaluation.staff_answers}
+    if evaluation.staff_yes is not None:
+        facts["staff_yes"] = evaluation.staff_yes
     return facts
 
 
@@ -382,6 +411,10 @@ def result(project: Project, made: Evaluation) -> Sentence:
         text = RESULT_INCONCLUSIVE if get_ruleset(project).evaluation_by_roll else RESULT_FEW
         return build_message(
             _RESULT_UNDRAWN_FEW if made.selection else text, **params, answers=made.answers or 0
+        )
+    if made.selection == "open":
+        return build_message(
+            _RESULT_OPEN, **params, answers=made.answers, staff=made.staff_answers, yes=made.yes
         )
     if made.selection:
         return build_message(_RESULT_UNDRAWN, **params, answers=made.answers, yes=made.yes)

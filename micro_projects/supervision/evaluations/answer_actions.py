@@ -146,6 +146,24 @@ def _require_open_evaluation(project: Project, now: datetime) -> Evaluation:
     return evaluation
 
 
+def _invite_newcomer(project: Project, evaluation: Evaluation, entry_id: int) -> EvaluationInvitation | None:
+    """Invite a resident who has become eligible since an open evaluation began. Return None for anybody else."""
+    if not queries.admits_later(project, evaluation, db.session.get_one(RollEntry, entry_id).person_id):
+        return None
+    slip = base32.generate_code(rules.SLIP)
+    while queries.by_slip(evaluation.id, slip):
+        slip = base32.generate_code(rules.SLIP)
+    evaluation.asked += 1
+    evaluation.asked_later += 1
+    db.session.flush()  # a trigger allows no rank above `asked`
+    invitation = EvaluationInvitation(
+        evaluation_id=evaluation.id, rank=evaluation.asked, entry_id=entry_id, slip=slip, calls=0
+    )
+    db.session.add(invitation)
+    db.session.flush()
+    return invitation
+
+
 def _store_answer(
     by: Actor,
     project: Project,
@@ -161,7 +179,9 @@ def _store_answer(
     """
     require(answers.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
     require(not queries.has_answered(evaluation.id, entry_id), rules.ANSWERED)
-    invitation = queries.find_invitation(evaluation.id, entry_id)
+    invitation = queries.find_invitation(evaluation.id, entry_id) or _invite_newcomer(
+        project, evaluation, entry_id
+    )
     is_invited = invitation is not None
     is_assisted = channel != "web"
     answer_id = secrets.randbits(62)
@@ -183,6 +203,7 @@ def _store_answer(
             drawn=is_invited,
             solved=answers.solved,
             satisfaction=answers.satisfaction,
+            by_staff=is_assisted and is_invited and evaluation.selection == "open",
         )
     )
     db.session.flush()

@@ -15,7 +15,7 @@ KINDS = (
     DisclosureKind(
         "evaluation.invited",
         N_("评价开始"),
-        N_("小额项目的居民评价开始时，公开邀请方式（全部邀请或系统抽样）和人数。"),
+        N_("不公开抽签的居民评价开始时，公开邀请方式（全部邀请或系统抽样）和人数。"),
         "evaluation.begin",
     ),
     DisclosureKind(

@@ -45,7 +45,9 @@ def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
         return RoundDisplay(one, title, str(waiting_text), "waiting", _("尚未开始"), open=False)
     if evaluation.closed_at is None:
         text = _("评价进行中，已邀请%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
-        if one.draw is None and not evaluation.selection:
+        if evaluation.selection == "open":
+            text = _("评价进行中，全体居民均可参加，截止后公布结果。")
+        elif one.draw is None and not evaluation.selection:
             text = _(
                 "评价进行中，社区名册上的%(asked)d位居民均可参加，截止后公布结果。", asked=evaluation.asked
             )
@@ -86,7 +88,7 @@ def result(made: Evaluation) -> str:
                 answers=made.answers or 0,
             )
         )
-    if made.selection == "everybody":
+    if made.invites_everybody:
         return str(
             _(
                 "本次邀请了全部%(asked)d位居民，共%(answers)d人回答，其中%(yes)d人认为问题已解决。",

@@ -33,7 +33,10 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
         asks_at = compute_opening_time(in_use_on, pack_json, number)
         ruleset = Ruleset.thawed(pack_json.encode())
         if rules.needs_public_draw(
-            simplified=simplified, streamlined=ruleset.streamlined, small_council=ruleset.small_council
+            simplified=simplified,
+            streamlined=ruleset.streamlined,
+            small_council=ruleset.small_council,
+            for_all=ruleset.evaluation_for_all,
         ):
             is_due = asks_at - rules.LEAD <= now
         else:
@@ -70,6 +73,13 @@ def compute_opening_time(in_use_on: date | None, pack_json: str, number: int) ->
     ruleset = Ruleset.thawed(pack_json.encode())
     days = ruleset.evaluate_after_days if number == 1 else ruleset.evaluate_again_days
     return datetime.combine(in_use_on + timedelta(days=days), time(9), ZONE)
+
+
+def compute_min_answers(ruleset: Ruleset, invited: int) -> int:
+    """Return the answers that a verdict needs under a batch's rules. Inviting more than a sample does not raise it."""
+    if ruleset.evaluation_by_roll:
+        return rules.scale_min_answers(ruleset.evaluation_least, invited, ruleset.evaluation_asked)
+    return ruleset.evaluation_least
 
 
 def _is_prepared(number: int) -> ColumnElement[bool]:

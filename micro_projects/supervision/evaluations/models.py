@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
@@ -78,6 +78,8 @@ class EvaluationAnswer(Base):
     drawn: Mapped[bool]
     solved: Mapped[bool]
     satisfaction: Mapped[int]
+    by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Set only where it is published: on the counted answers of an ``open`` evaluation."""
 
 
 class ReplaceableAnswer(Base):
@@ -106,9 +108,9 @@ for table, condition in (
         f"{table}_no_delete", table, when="DELETE", sqlite_if=f"NOT EXISTS ({_REPLACEABLE} AND {condition})"
     )
 never_deleted("evaluation_asked")
-# Only drawn residents can be invited; without a draw, only as many as were published. Frozen rules
-# name `small_council` only if it is on. REPLACE looks for that key, because the two databases share no JSON
-# function, and LIKE would take its underscore as a wildcard.
+# Only drawn residents can be invited; without a draw, only as many as the evaluation reports. Frozen rules name
+# `small_council` and `evaluation_for_all` only if they are on. REPLACE looks for those keys, because the two databases
+# share no JSON function, and LIKE would take an underscore as a wildcard.
 add_check_trigger(
     "evaluation_asked_drawn",
     "evaluation_asked",
@@ -122,7 +124,8 @@ add_check_trigger(
         "AND NOT EXISTS (SELECT 1 FROM evaluation e JOIN project j ON j.id = e.project_id "
         "JOIN subject s ON s.id = j.id JOIN cycle c ON c.id = s.cycle_id "
         "WHERE e.id = NEW.evaluation_id AND e.selection <> '' AND NEW.rank BETWEEN 1 AND e.asked "
-        "AND (j.simplified OR REPLACE(c.pack_json, '\"small_council\"', '') <> c.pack_json))"
+        "AND (j.simplified OR REPLACE(c.pack_json, '\"small_council\"', '') <> c.pack_json "
+        "OR REPLACE(c.pack_json, '\"evaluation_for_all\"', '') <> c.pack_json))"
     ),
 )
 add_check_trigger(

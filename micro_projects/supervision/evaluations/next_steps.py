@@ -15,6 +15,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.notices.draw_steps import list_draw_steps
 from micro_projects.execution.next_steps.queries import (
@@ -30,8 +31,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.supervision.evaluations.due_queries import compute_opening_time
-from micro_projects.supervision.evaluations.models import EvaluationInvitation
+from micro_projects.supervision.evaluations.due_queries import compute_min_answers, compute_opening_time
+from micro_projects.supervision.evaluations.models import EvaluationInvitation, EvaluationMark
 from micro_projects.supervision.evaluations.queries import is_silent
 
 ANSWER = N_("请您评价：该项目是否解决了问题？")
@@ -51,10 +52,12 @@ def list_steps(scope: Scope) -> list[NextStep]:
     rows = db.session.execute(
         *_select_projects(scope.place_ids, scope.code, viewer.id if viewer else 0, by_code=bool(scope.code))
     ).all()
-    lagging = {
+    lagging = {  # staff chase a whole roll only while a verdict lacks answers
         row.id
         for row in rows
         if row.silent and row.closes_at > scope.now and not scope.code and scope.is_for(HELPERS)
+        if row.selection != "open"
+        or row.answers < compute_min_answers(Ruleset.thawed(row.pack_json.encode()), row.asked)
     }
     relations = load_relations(list(lagging))
     for row in rows:
@@ -107,6 +110,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
 def _select_projects(place_ids: Sequence[int], code: str, person_id: int, *, by_code: bool) -> Executable:
     """Select the projects before or in an evaluation; `silent` counts who ignored its reminder."""
     silent = select(func.count()).where(EvaluationInvitation.evaluation_id == Evaluation.id, is_silent())
+    answers = select(func.count()).where(EvaluationMark.evaluation_id == Evaluation.id, EvaluationMark.drawn)
     own_entries = select(RollEntry.id).where(RollEntry.person_id == person_id)
     lacks_number = exists().where(
         ProjectTask.project_id == Project.id,
@@ -119,6 +123,7 @@ def _select_projects(place_ids: Sequence[int], code: str, person_id: int, *, by_
         .add_columns(
             Project.in_use_on, Cycle.pack_json, Evaluation.closes_at, lacks_number.label("lacks_number")
         )
+        .add_columns(Evaluation.selection, Evaluation.asked, answers.label("answers"))
         .add_columns(silent.where(Evaluation.reminded_at.is_not(None)).label("silent"))
         .add_columns(silent.where(EvaluationInvitation.entry_id.in_(own_entries)).label("is_invited"))
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)

@@ -58,7 +58,7 @@ def population(project: Project, least: int) -> Population:
 
     Its supervisors and people with a conflict of interest are excluded.
     """
-    excluded = interested(project) | _get_supervisor_ids(project.id)
+    excluded = find_excluded(project)
     grids = _find_nearby_grids(project)
     if grids:
         near = [
@@ -70,6 +70,16 @@ def population(project: Project, least: int) -> Population:
             return Population(near, sorted(grids.values()))
     everybody = _list_resident_ids(project.place_id)
     return Population([person_id for person_id in everybody if person_id not in excluded] or everybody, [])
+
+
+def find_excluded(project: Project) -> set[int]:
+    """Return the people whose answers never count: the project's supervisors and those with an interest in it."""
+    return interested(project) | _get_supervisor_ids(project.id)
+
+
+def admits_later(project: Project, evaluation: Evaluation, person_id: int) -> bool:
+    """Return whether a resident's answer counts although they have no invitation."""
+    return evaluation.selection == "open" and person_id not in find_excluded(project)
 
 
 def _find_nearby_grids(project: Project) -> dict[int, str]:
@@ -132,6 +142,13 @@ def list_roll_entries(place_id: int, person_ids: Sequence[int]) -> list[DrawnRes
         RollEntry.place_id == place_id, RollEntry.person_id.in_(person_ids), RollEntry.removed_at.is_(None)
     )
     return [DrawnResident("", *row) for row in db.session.execute(query.order_by(RollEntry.id))]
+
+
+def list_eligible_entries(project: Project) -> list[DrawnResident]:
+    """Return every resident who is not excluded, wherever they live, in the order of the roll."""
+    query = select(RollEntry.id, RollEntry.person_id).filter_by(place_id=project.place_id, removed_at=None)
+    query = query.where(RollEntry.person_id.not_in(find_excluded(project))).order_by(RollEntry.id)
+    return [DrawnResident("", *row) for row in db.session.execute(query)]
 
 
 def draw_of(lot_id: int) -> EvaluationDraw | None:
@@ -235,6 +252,20 @@ def list_pending_invitees(evaluation_id: int) -> list[InviteeRow]:
     ]
 
 
+def list_invitee_page(evaluation_id: int, ranks: range, *, only_pending: bool = False) -> list[InviteeRow]:
+    """Return the invitees with these ranks, or only those of them whose answer is still awaited."""
+    query = _select_invitees(evaluation_id).where(EvaluationInvitation.rank.between(ranks[0], ranks[-1]))
+    return [
+        InviteeRow(*row) for row in db.session.execute(query.where(is_silent()) if only_pending else query)
+    ]
+
+
+def count_answers(evaluation_id: int) -> int:
+    """Count the invitees who have answered."""
+    query = select(func.count()).where(EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.drawn)
+    return db.session.scalar(query) or 0
+
+
 def is_silent() -> ColumnElement[bool]:
     """Return the SQL condition that an invitee has neither answered nor declined and is still on the roll."""
     mark = get_alias(EvaluationMark, "mark")
@@ -278,6 +309,14 @@ def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
         bool(row[0]): Tally(int(row[1]), int(row[2]), int(row[3])) for row in db.session.execute(query)
     }
     return {True: Tally(), False: Tally()} | tallies
+
+
+def count_staff_answers(evaluation_id: int) -> tuple[int, int]:
+    """Return how many of an open evaluation's counted answers staff entered, and how many of those say "solved"."""
+    query = select(func.count(), func.count().filter(EvaluationAnswer.solved))
+    query = query.where(EvaluationAnswer.evaluation_id == evaluation_id, EvaluationAnswer.by_staff)
+    answers, yes = db.session.execute(query).one()
+    return answers, yes
 
 
 class EvaluationRound(NamedTuple):

@@ -49,8 +49,8 @@ WRONG_ANSWER = Refusal(
 )
 NOT_DRAWN = Refusal(
     "not_drawn_to_answer",
-    N_("本次评价未抽中该居民。"),
-    N_("请核对编号。如居民未被抽中，请使用证件号码、手机号或名册编号登记。"),
+    N_("本次评价没有这个编号的问卷。"),
+    N_("请核对编号。如没有问卷，请使用证件号码、手机号或名册编号登记。"),
     422,
 )
 NOBODY_TO_CALL = Refusal(
@@ -66,7 +66,7 @@ OTHER_CALL = Refusal(
     N_("系统已切换至下一位居民，刚才填写的内容未保存。"),
     N_("请致电本页显示的居民。上一位居民的回答，请通过“录入问卷或当面回答”录入。"),
 )
-NOTHING_TO_PRINT = Refusal("no_slips", N_("没有需要打印的问卷。"), N_("抽中的居民均已回答，或评价尚未开始。"))
+NOTHING_TO_PRINT = Refusal("no_slips", N_("没有需要打印的问卷。"), N_("本页的居民均已回答，或评价已截止。"))
 
 
 class Tally(NamedTuple):
@@ -77,9 +77,11 @@ class Tally(NamedTuple):
     marks: int = 0
 
 
-def needs_public_draw(*, simplified: bool, streamlined: bool, small_council: bool = False) -> bool:
+def needs_public_draw(
+    *, simplified: bool, streamlined: bool, small_council: bool = False, for_all: bool = False
+) -> bool:
     """Return whether a project's respondents are drawn with a public number."""
-    return not (small_council or (simplified and streamlined))
+    return not (for_all or small_council or (simplified and streamlined))
 
 
 def number_due(now: datetime) -> datetime:
@@ -114,6 +116,11 @@ def solved(tally: Tally, share: int, least: int) -> bool | None:
 def scale_min_answers(least: int, invited: int, full_sample: int) -> int:
     """Return the answers needed: `least` of a full sample, and proportionally fewer if the roll is smaller."""
     return min(least, max(MIN_ANSWERS, -(-least * invited // full_sample)))
+
+
+def may_split_answers(answers: int, staff_answers: int) -> bool:
+    """Return whether staff's entries and residents' own answers are each enough to be shown apart anonymously."""
+    return min(staff_answers, answers - staff_answers) >= MIN_ANSWERS
 
 
 def is_without_reservations(verdict: bool | None, open_findings: int, by_roll: bool) -> bool:

@@ -22,12 +22,22 @@ from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer, StaffAnswerForm
 from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.codes.printing import build_pdf_response
+from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+
+_PAGE_SIZE = 100
+"""Invitees are listed, and their questionnaires printed, so many at a time: they may be a whole roll."""
+
+
+def _read_page_ranks(evaluation: Evaluation) -> range:
+    """Return the ranks of the invitees on the requested page."""
+    first = min(max(paging.after_id(), 0), evaluation.asked) + 1
+    return range(first, first + _PAGE_SIZE)
 
 
 def _load_permitted_evaluation(code: str) -> tuple[Project, Evaluation]:
@@ -57,11 +67,14 @@ def _render_invitees(
     project: Project, evaluation: Evaluation, refused: Refused | None
 ) -> ResponseReturnValue:
     """Return the invitee list page with any error, and the HTTP status."""
+    ranks = _read_page_ranks(evaluation)
     page = render_template(
         "supervision/evaluations/asked.html",
         project=project,
         evaluation=evaluation,
-        invitees=queries.list_invitees(evaluation.id),
+        invitees=queries.list_invitee_page(evaluation.id, ranks),
+        ranks=ranks,
+        answers=queries.count_answers(evaluation.id),
         channels=rules.CHANNELS,
         is_open=evaluation.closed_at is None and now() < evaluation.closes_at,
         refused=format_refusal_lines(refused),
@@ -151,11 +164,11 @@ def note_call(code: str) -> ResponseReturnValue:
 @bp.post("/projects/<code>/evaluation/slips")
 @allow("evaluation.record")
 def slips(code: str) -> ResponseReturnValue:
-    """Send a PDF of questionnaires for invited residents who have not answered. It is not stored."""
+    """Send a PDF of questionnaires for one page's invitees who have not answered. It is not stored."""
     project, evaluation = _load_permitted_evaluation(code)
-    recipients = queries.list_pending_invitees(evaluation.id) if evaluation.closed_at is None else []
+    recipients = queries.list_invitee_page(evaluation.id, _read_page_ranks(evaluation), only_pending=True)
     try:
-        require(recipients, rules.NOTHING_TO_PRINT)
+        require(recipients and evaluation.closed_at is None, rules.NOTHING_TO_PRINT)
         file = printing.slips(project, evaluation, recipients, now())
         with begin_write() as at:
             answer_actions.print_slips(get_actor(), project, evaluation, len(recipients), at)

@@ -6,6 +6,7 @@ from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, require_found
@@ -25,6 +26,7 @@ def evaluation(code: str) -> str:
     project = project_queries.project(code)
     by = get_actor_or_none()
     rounds = queries.list_rounds(project.id) if project.state != "terminated" else []
+    latest = rounds[0].evaluation if rounds else None
     entry = by.roll_entry(project.place_id) if by else None
     own_status = queries.get_resident_status(rounds[0], by.id, entry) if by and entry and rounds else None
     return render_template(
@@ -32,6 +34,8 @@ def evaluation(code: str) -> str:
         project=project,
         rounds=[display.describe_round(round_, now()) for round_ in rounds],
         viewer=own_status,
+        min_group=rules.MIN_ANSWERS,
+        is_counted=latest is not None and _is_counted(project, latest),
         acceptance=project_queries.acceptance(project.id) if project.kind == "service" else None,
         may_record=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
@@ -59,6 +63,16 @@ def answer(code: str) -> ResponseReturnValue:
     )
 
 
+def _is_counted(project: Project, evaluation: Evaluation) -> bool:
+    """Return whether the visitor's answer would enter the verdict."""
+    by = get_actor_or_none()
+    if by is None or (entry_id := by.roll_entry(project.place_id)) is None:
+        return False
+    return bool(queries.find_invitation(evaluation.id, entry_id)) or queries.admits_later(
+        project, evaluation, by.id
+    )
+
+
 def _render_answer_form(project: Project, form: Answer, refused: Refused | None = None) -> str:
     """Render the evaluation form with any error. Raises `Refused` if the project has no evaluation."""
     latest = require_found(queries.newest(project.id), rules.NOT_ASKING)
@@ -70,6 +84,7 @@ def _render_answer_form(project: Project, form: Answer, refused: Refused | None 
         form=form,
         extra=format_refusal_lines(refused),
         is_open=latest.closed_at is None and now() < latest.closes_at,
+        is_counted=_is_counted(project, latest),
         answered=entry is not None and queries.has_answered(latest.id, entry),
         replaceable=entry is not None and replacement.find_link(latest.id, entry) is not None,
     )

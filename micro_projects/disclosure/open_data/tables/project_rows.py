@@ -325,6 +325,9 @@ def evaluations(data: Dataset) -> Iterator[Row]:
                 "marks": entry.facts.get("marks"),
                 "open_findings": entry.facts.get("open_findings"),
                 "good": entry.facts.get("good"),
+                "everybody_asked": entry.facts.get("everybody_asked"),
+                "staff_answers": entry.facts.get("staff_answers"),
+                "staff_solved": entry.facts.get("staff_yes"),
             }
 
 

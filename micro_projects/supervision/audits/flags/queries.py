@@ -137,6 +137,7 @@ def _select_projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any,
         .add_columns(
             Evaluation.answers, Evaluation.yes, Evaluation.solved, PastProject.unit, PastProject.quantity
         )
+        .add_columns(Evaluation.staff_answers, Evaluation.staff_yes)
         .add_columns(
             varied.with_only_columns(func.sum(func.abs(Variation.amount))).label("varied"),
             varied.with_only_columns(func.count()).label("variations"),
@@ -189,6 +190,13 @@ def _had_competing_quotation() -> Exists:
 def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rules.Project:
     """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
     ruleset = by_cycle.get(row.cycle_id or 0) or Ruleset()
+    answers = row.answers
+    yes = row.yes
+    if (
+        row.staff_yes is not None and row.staff_yes * answers > yes * row.staff_answers
+    ):  # staff raised the share
+        answers -= row.staff_answers
+        yes -= row.staff_yes
     return rules.Project(
         code=row.code,
         title=row.title,
@@ -203,8 +211,8 @@ def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rules.Project:
         variations=row.variations,
         failed=row.failed,
         accepted=bool(row.passed),
-        answers=row.answers,
-        yes=row.yes,
+        answers=answers,
+        yes=yes,
         compared_from=Money(ruleset.quotations_from),
         council_from=ruleset.variation,
         solved_from=ruleset.solved,

@@ -25,6 +25,7 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
     undrawn_samples: dict[str, int] = {}  # 0 for a cycle whose rules always require a draw
     simplified: dict[str, bool] = {}
     never_draws: dict[str, bool] = {}  # by cycle
+    invites_all: dict[str, bool] = {}  # by cycle
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
@@ -38,6 +39,7 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
             }
             rulesets[strict_json.text(facts, "cycle")] = thresholds
             never_draws[strict_json.text(facts, "cycle")] = ruleset.get("small_council") is True
+            invites_all[strict_json.text(facts, "cycle")] = ruleset.get("evaluation_for_all") is True
             undrawn_samples[strict_json.text(facts, "cycle")] = (
                 strict_json.number(ruleset, "evaluation_asked", 1)
                 if ruleset.get("streamlined") is True or ruleset.get("small_council") is True
@@ -62,17 +64,22 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
         if entry.kind == "evaluation.asked":
             drawn = strict_json.texts(facts, "drawn")
             invited_counts[entry.code, number] = len(drawn)
-            yield from _check_invitees(entry, drawn, orders.get(strict_json.text(facts, "lot")))
+            order = orders.get(strict_json.text(facts, "lot"))
+            yield from _check_invitees(
+                entry, drawn, order, invites_all.get(entry.code.rpartition("-")[0], False)
+            )
         elif entry.kind == "evaluation.invited":
             invited_counts[entry.code, number] = strict_json.number(facts, "asked")
             cycle = entry.code.rpartition("-")[0]
             needs_draw = not simplified.get(entry.code, True) and not never_draws.get(cycle)
-            yield from _check_undrawn(entry, 0 if needs_draw else undrawn_samples.get(cycle))
+            sample = 0 if needs_draw else undrawn_samples.get(cycle)
+            yield from _check_undrawn(entry, strict_json.LARGEST_INT if invites_all.get(cycle) else sample)
         else:
             project = entry.code.rpartition("-E5")[0]
             yield from _check_result(entry, invited_counts.get((project, number)))
             if (cycle := project.rpartition("-")[0]) in rulesets:
                 yield from _check_thresholds(entry, rulesets[cycle], full_samples.get(cycle))
+                yield from _check_open_rule(entry, invites_all[cycle])
         yield Checked(1)
 
     kinds = ["lot.drawn", "evaluation.asked", "evaluation.invited", "notice.C1", "notice.E5"]
@@ -96,10 +103,14 @@ def _check_undrawn(entry: Entry, sample: int | None) -> Iterator[ReportLine]:
         yield fault(entry.where, "other_rule", what="everybody_asked", said=int(said), right=int(not said))
 
 
-def _check_invitees(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
+def _check_invitees(
+    entry: Entry, drawn: list[str], order: list[str] | None, invites_all: bool
+) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the residents invited to evaluate a project are the first in the random draw's
-    `order`, apart from those skipped; unchecked if the order is unknown.
+    `order`, apart from those skipped; unchecked if the order is unknown. Rules that invite everybody allow no draw.
     """
+    if invites_all:
+        yield fault(entry.where, "other_rule", what="everybody_asked", said=0, right=1)
     if order is None:
         yield report_unchecked(entry.where, "not_prepared")
         return
@@ -115,10 +126,12 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
     """
     facts = entry.facts
     published = strict_json.number(facts, "asked")
+    fields = strict_json.mapping(facts)
+    later = strict_json.number(facts, "asked_later") if "asked_later" in fields else 0
     if invited_count is None:
         yield report_unchecked(entry.where, "not_prepared")
-    elif invited_count != published:
-        yield fault(entry.where, "asked_others", said=published, asked=invited_count)
+    elif invited_count + later != published:
+        yield fault(entry.where, "asked_others", said=published, asked=invited_count + later)
     min_answers = strict_json.number(facts, "least_answers")
     share = strict_json.number(facts, "solved_from")
     tally = _parse_tally(facts)
@@ -133,11 +146,36 @@ def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLin
     )
     if tally.answers > published or tally.yes > tally.answers or strict_json.flag(facts, "good") != good:
         yield fault(entry.where, "judged")
-    fields = strict_json.mapping(facts)
+    if "staff_answers" in fields:
+        yield from _check_staff_answers(entry, tally, is_hidden=hidden)
     if not hidden and tally.answers and ("share_low" in fields or fields.get("everybody_asked") is not True):
         low, high = rules.interval(min(tally.yes, tally.answers), tally.answers)
         if (low, high) != (strict_json.number(facts, "share_low"), strict_json.number(facts, "share_high")):
             yield fault(entry.where, "other_interval", low=low, high=high)
+
+
+def _check_open_rule(entry: Entry, invites_all: bool) -> Iterator[ReportLine]:
+    """Check that a result counts newcomers and staff's entries exactly if its cycle invites every resident."""
+    fields = strict_json.mapping(entry.facts)
+    signs = {"asked_later" in fields, "staff_answers" in fields}
+    if signs != {invites_all} or (invites_all and fields.get("everybody_asked") is not True):
+        said = int(not invites_all)
+        yield fault(entry.where, "other_rule", what="evaluation_for_all", said=said, right=int(invites_all))
+
+
+def _check_staff_answers(entry: Entry, tally: Tally, *, is_hidden: bool) -> Iterator[ReportLine]:
+    """Check that staff's entries and the newcomers' answers fit the totals, and are split only if both parts are
+    anonymous.
+    """
+    entered = strict_json.number(entry.facts, "staff_answers")
+    is_split = "staff_yes" in strict_json.mapping(entry.facts)
+    if is_split != (not is_hidden and rules.may_split_answers(tally.answers, entered)):
+        yield fault(entry.where, "few_shown", least=rules.MIN_ANSWERS)
+    possible_yes = range(max(0, tally.yes - (tally.answers - entered)), min(entered, tally.yes) + 1)
+    if max(entered, strict_json.number(entry.facts, "asked_later")) > tally.answers or (
+        is_split and strict_json.number(entry.facts, "staff_yes") not in possible_yes
+    ):
+        yield fault(entry.where, "judged")
 
 
 def _follows_roll(entry: Entry) -> bool:

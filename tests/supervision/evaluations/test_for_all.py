@@ -1,0 +1,76 @@
+"""Under `evaluation_for_all`, every eligible resident's answer counts, and staff's entries are shown apart."""
+
+import pytest
+from sqlalchemy import func, select, update
+from sqlalchemy.exc import DBAPIError
+
+from builders.money_checks import assert_records_are_sound
+from builders.projects import Works
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RollEntry
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.extensions import db
+from micro_projects.supervision.evaluations import answer_actions, notifications, queries
+from micro_projects.supervision.evaluations.answer_actions import Answers
+from micro_projects.web.transactions import begin_write
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    """A project under the standard procedure, whose evaluation has just opened."""
+    works = Works(inside, clock, founded)
+    works.begin(Ruleset(evaluation_for_all=True, evaluation_asked=10))
+    works.oversee()
+    works.born().registered().to_the_end()
+    works.pass_days(31)
+    return works
+
+
+def enter_answers(works, invitees, solved):
+    for invitee in invitees:
+        with begin_write() as now:
+            answer_actions.record(
+                works.as_("worker1"), works.project, invitee.asked.slip, Answers(solved, 4), now
+            )
+
+
+def count_reminders():
+    return db.session.scalar(select(func.count()).where(Notification.msgid == notifications.REMINDED))
+
+
+@pytest.mark.each_database
+def test_whole_roll_is_invited_without_a_draw_and_exclusions_stay(works, tmp_path):
+    evaluation = queries.newest(works.project.id)
+    roll = set(
+        db.session.scalars(
+            select(RollEntry.person_id).filter_by(place_id=works.project.place_id, removed_at=None)
+        )
+    )
+    excluded = roll & queries.find_excluded(works.project)
+    assert excluded
+    assert {invitee.person_id for invitee in queries.list_invitees(evaluation.id)} == roll - excluded
+    assert works.lots() == []
+
+    with begin_write() as now:
+        answer_actions.answer(people_queries.actor(min(excluded), now), works.project, Answers(True, 5), now)
+    enter_answers(works, queries.list_invitees(evaluation.id)[:10], solved=True)
+    works.answered(0, 1)  # replaces the first entry
+    with pytest.raises(DBAPIError, match="evaluation_closed"), begin_write():
+        db.session.execute(update(Evaluation).values(asked=Evaluation.asked + 1))
+    works.pass_days(8)
+    assert count_reminders() == 0
+    works.pass_days(8)
+
+    evaluation = queries.newest(works.project.id)
+    assert (evaluation.answers, evaluation.yes, evaluation.own_answers) == (10, 9, 1)
+    assert (evaluation.staff_answers, evaluation.staff_yes) == (9, None)  # or the one own answer would show
+    assert_records_are_sound(works, tmp_path)
+
+
+def test_roll_is_reminded_while_a_verdict_lacks_answers(works):
+    works.answered(9).pass_days(8)
+    assert count_reminders() == queries.newest(works.project.id).asked - 9
