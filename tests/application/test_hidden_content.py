@@ -1,4 +1,4 @@
-"""Hidden content of any kind appears on no page and in no file, for any user."""
+"""Hidden content of any kind and confidential cases appear on no page and in no file, whatever the user's roles."""
 
 import zipfile
 from io import BytesIO
@@ -6,6 +6,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select, true
 
+from builders.neighbours import SECRETS
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
@@ -82,12 +83,12 @@ def test_every_user_written_column_is_masked_and_restored(app, founded):
         assert [cell for cell in before if after[cell] != before[cell]] == []
 
 
-def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
+def test_user_with_every_role_sees_hidden_or_confidential_content_on_no_page(app, founded):
     with app.app_context():
         hidden = hide_all(founded)
         with begin_write() as now:
             person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
-            for role in ROLES:
+            for role in set(ROLES) - {"counsel"}:  # the counsel may read residents' legal questions
                 people_actions.add_role_holding(CLOCK_ACTOR, founded.district, person, role, since, None, now)
         logged = b"".join(db.session.scalars(select(ContentPart.body).where(ContentPart.body.is_not(None))))
         about = {url.split("#")[0].split("/")[2] for _, url in hidden.values()}
@@ -112,8 +113,13 @@ def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
     client.post("/sign-in", data={"login": "resident50", "password": PASSWORD, "next": ""})
     hidden.pop(HIDDEN, None)  # a post that the seed had hidden already reads as the placeholder
     found = []
+    opened = 0
     for path in sorted(paths):
-        body = unpacked(client.get(path).data)
+        answer = client.get(path)
+        opened += answer.status_code == 200
+        body = unpacked(answer.data)
+        assert [secret for secret in SECRETS if secret.encode() in body] == [], path
         found += [(path, kind, text) for text, (kind, _) in hidden.items() if text and text.encode() in body]
+    assert opened > 150
     # Text that a notice already quoted is in the signed log, and only a redaction removes it.
     assert [hit for hit in found if not (hit[0].startswith("/evidence/") and hit[2].encode() in logged)] == []

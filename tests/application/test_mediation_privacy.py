@@ -28,7 +28,6 @@ from micro_projects.neighbourhood.mediation.models import (
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.routes import addresses
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
 
@@ -56,8 +55,8 @@ def tokens() -> tuple[str, str]:
     ).one()
 
 
-def test_user_with_every_role_sees_no_mediation_content(app: Flask, founded: Founded) -> None:
-    """The user is administrator, auditor, officer, worker and mediator for the whole district."""
+def test_user_with_every_role_finds_opens_and_changes_no_mediation(app: Flask, founded: Founded) -> None:
+    """The user holds these roles in the whole district. test_hidden_content.py opens every other page."""
     with app.app_context(), begin_write() as now:
         person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
         for role in set(ROLES) - {"counsel"}:  # the counsel may read residents' legal questions
@@ -65,18 +64,10 @@ def test_user_with_every_role_sees_no_mediation_content(app: Flask, founded: Fou
         mediation, question = tokens()
     client = signed_in(app, "resident50")
     client.inspect = False
-    found, walked = [], 0
-    searched = [f"/search?q={secret}" for secret in SECRETS]
-    for path in [*(address.path for address in addresses(app) if address.path), *searched]:
-        answer = client.get(path)
-        walked += answer.status_code == 200
-        if find_secrets(answer.data) and not path.startswith("/search"):
-            found.append(path)
-        if path.startswith("/search"):
-            assert mediation.encode() not in answer.data
-            assert question.encode() not in answer.data
-    assert walked > 150
-    assert not found
+    for secret in SECRETS:
+        results = client.get(f"/search?q={secret}").text
+        assert mediation not in results
+        assert question not in results
     for path in (f"/mediations/{mediation}", f"/legal/{question}"):
         assert client.get(path).status_code == 404
     for act_ in (

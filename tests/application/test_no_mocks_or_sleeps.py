@@ -8,11 +8,12 @@ Count work with `support/statements.py` and `support/work_counter.py`, and imple
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
 
 import pytest
 
-from support.code import files, parsed
+from support.code import ROOT, files, parsed
 
 OURS = ("micro_projects", "config", "wsgi")
 ALLOWED_PATCHES = {
@@ -101,11 +102,16 @@ def find_sleeps(node: ast.AST) -> Iterator[int]:
             yield from find_sleeps(child)
 
 
-def parse_test_files() -> dict[str, ast.Module]:
+def parse_test_files(containing: str = "") -> dict[str, ast.Module]:
     paths = [path for path in files(".py", under=("tests",)) if path.parts[0] == "tests"]
-    return {str(path.relative_to("tests")): parsed(path) for path in paths}
+    return {
+        str(path.relative_to("tests")): parsed(path)
+        for path in paths
+        if re.search(containing, (ROOT / path).read_text())
+    }
 
 
+@pytest.mark.integration
 def test_suite_patches_no_application_functions_beyond_allow_list() -> None:
     assert {
         name: found for name, tree in parse_test_files().items() if (found := set(find_patches(tree)))
@@ -113,9 +119,8 @@ def test_suite_patches_no_application_functions_beyond_allow_list() -> None:
 
 
 def test_suite_has_no_sleeps_outside_polling_loops() -> None:
-    assert {
-        name: lines for name, tree in parse_test_files().items() if (lines := list(find_sleeps(tree)))
-    } == {}
+    trees = parse_test_files(containing="sleep|wait_for_timeout")
+    assert {name: lines for name, tree in trees.items() if (lines := list(find_sleeps(tree)))} == {}
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,6 @@ from jinja2 import DictLoader, Environment, meta, nodes
 from support import code
 from support.code import ROOT
 
-pytestmark = pytest.mark.fast
-
 PROVIDED_BY_BASE = {"page_title"}
 """What base templates set on purpose for their pages."""
 CHOSEN_BY_VIEWS = ("_frame/page.html", "voting/booths/booth_frame.html")
@@ -89,6 +87,7 @@ def list_view_variables():
     return passed
 
 
+@pytest.mark.integration
 def test_no_name_in_any_template_hides_another(app):
     assert find_collisions(app.jinja_env, list_view_variables()) == []
 

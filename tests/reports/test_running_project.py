@@ -9,7 +9,7 @@ from builders.projects import Works
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.fast]
+pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
@@ -27,6 +27,7 @@ def read_ledger(client, query=""):
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_the_ledger_of_a_past_month_ignores_what_happened_later(works, client):
     month = f"{works.today():%Y-%m}"
     works.pass_days(31)
@@ -53,6 +54,7 @@ def test_overdue_project_appears_in_overview_and_officer_tasks(works, app):
         assert client.get("/desk").text.count(f"督办逾期项目{works.code}") == chases
 
 
+@pytest.mark.fast
 def test_project_that_skipped_procedure_is_a_compliance_exception(works, client):
     assert client.get("/reports/FT/2026/disclosures").text.count('class="exception"') == 7
     assert works.code not in client.get("/reports/FT-XM/2026/disclosures").text

@@ -17,9 +17,10 @@ from micro_projects.extensions import db
 from micro_projects.server.scheduler import RELIED_ON, JobListingError, done_work, jobs, tick
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
+@pytest.mark.fast
 def test_nothing_is_due_before_its_time(inside, founded, clock):
     tick(inside)  # what a founded district leaves to the clock
     cycle = opened(founded, clock.now())
@@ -30,6 +31,7 @@ def test_nothing_is_due_before_its_time(inside, founded, clock):
     assert tick(inside) == 0
 
 
+@pytest.mark.fast
 def test_missed_job_runs_once_and_records_due_and_done_times(inside, founded, clock):
     cycle = opened(founded, clock.now())
     notice, _ = log_queries.newest(cycle.id, "C1")

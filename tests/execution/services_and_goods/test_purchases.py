@@ -23,13 +23,14 @@ from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.integrity_checks import findings
 
-pytestmark = [pytest.mark.founded, pytest.mark.fast]
+pytestmark = pytest.mark.founded
 
 COST = Money.yuan(6_000)
 
 
 @pytest.mark.integration
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_small_purchase_with_its_own_draw_is_settled_in_eleven_form_submissions(works, forms):
     works.overseen = False
     works.born(COST, "service", title="长者茶话会")

@@ -18,8 +18,6 @@ from support.client import Client
 from support.statements import record_statements
 from support.voting import VotingScenario
 
-pytestmark = pytest.mark.fast
-
 VISITOR, SIGNED_IN = 8, 12
 
 
@@ -97,6 +95,7 @@ def two_letters(voting: VotingScenario) -> list[str]:
 
 
 @pytest.mark.parametrize(("at", "field"), [("/vote", "code"), ("/c/FT-LH/counter", "q")])
+@pytest.mark.fast
 def test_no_voter_is_shown_the_receipt_of_another(client, voting, sign_in, at: str, field: str) -> None:
     first, second = two_letters(voting)
     sign_in("worker1")
