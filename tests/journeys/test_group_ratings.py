@@ -16,7 +16,7 @@ from micro_projects.verification.verifying.command import verify
 from support.ballot import stamp_newest_migration
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
-SYLLABLES = "东南西北春夏秋冬山河江海松"
+SYLLABLES = "东南西北春夏秋雪山河江海松"
 PEOPLE = [(f"周{SYLLABLES[n % 13]}{SYLLABLES[n // 13]}", f"7栋{101 + n}") for n in range(125)]
 LISTED = PEOPLE[:120]
 

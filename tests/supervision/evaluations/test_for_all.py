@@ -42,6 +42,7 @@ def count_reminders():
     return db.session.scalar(select(func.count()).where(Notification.msgid == notifications.REMINDED))
 
 
+@pytest.mark.essential
 @pytest.mark.each_database
 def test_whole_roll_is_invited_without_a_draw_and_exclusions_stay(works, tmp_path):
     evaluation = queries.newest(works.project.id)
