@@ -25,7 +25,7 @@ def read_text(browser, path):
     return re.sub(r"<[^>]+>|\s", "", browser.get(path).text.partition("<main")[2])
 
 
-def test_all_25_answers_from_the_group_count_and_a_workers_entries_stand_out(app, clock, tmp_path):
+def test_all_25_answers_from_the_group_count_and_staff_entries_stand_out(app, clock, tmp_path):
     year = Year(app, clock)
     worker = year.staff["worker"]
     for play in (year.open, year.propose, year.decide, year.deliver):
@@ -47,16 +47,18 @@ def test_all_25_answers_from_the_group_count_and_a_workers_entries_stand_out(app
     assert "不计入结论" in author.get(f"/projects/{STEPS}/evaluate").text
     author.submit(f"/projects/{STEPS}/evaluate", solved="yes", satisfaction="5")
 
-    # The worker turns 10 of 25 into 25 of 40.
+    # The worker made the purchase, and so may enter nothing. A colleague turns 10 of 25 into 25 of 40.
+    assert worker.client.get(f"/projects/{STEPS}/evaluation/enter").status_code == 403
+    clerk = year.staff["affairs"]
     for name, _flat in LISTED[:15]:
-        worker.submit(f"/projects/{STEPS}/evaluation/enter", who=name, solved="yes", satisfaction="5")
-    invitees = worker.get(f"/projects/{STEPS}/evaluation/asked").text
+        clerk.submit(f"/projects/{STEPS}/evaluation/enter", who=name, solved="yes", satisfaction="5")
+    invitees = clerk.get(f"/projects/{STEPS}/evaluation/asked").text
     assert invitees.count('data-label="问卷编号"') == 100
     assert "7栋225" not in invitees
-    assert "7栋225" in worker.get(f"/projects/{STEPS}/evaluation/asked?after=100").text
+    assert "7栋225" in clerk.get(f"/projects/{STEPS}/evaluation/asked?after=100").text
 
     year.wait(days=6)
-    tasks = worker.get("/desk").text
+    tasks = clerk.get("/desk").text
     assert f"/projects/{BENCHES}/evaluation/asked" in tasks
     assert f"/projects/{STEPS}/evaluation/asked" not in tasks
     year.wait(days=10)
