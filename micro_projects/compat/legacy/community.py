@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import IO
+from unicodedata import normalize
 
 from sqlalchemy import select
 
@@ -19,16 +21,19 @@ from micro_projects.community.people.activation.message_actions import record_de
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules as request_rules
+from micro_projects.community.people.requests.join_rules import ChatLine
 from micro_projects.community.people.roll import import_actions, import_comparison, import_encryption
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.file_columns import ROLL
 from micro_projects.community.people.roll.file_parser import ParsedRoll, read
+from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.staff_import import TABLE
 from micro_projects.community.places.calendar_rules import Period
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.kernel.subject import Subject
 from micro_projects.tables.rows import Fault
@@ -205,3 +210,21 @@ def never_shorter(kept: Period, fresh: Period) -> Period:
 # From community.places.models
 
 LEVELS = ("district", "subdistrict", "community", "grid")
+
+
+def _build_name_pattern(name: str) -> re.Pattern[str]:
+    letters = r"\s*".join(map(re.escape, "".join(to_simplified(normalize("NFKC", name)).split())))
+    return re.compile(rf"(?<![^\W\d_]){letters}(?![^\W\d_])", re.IGNORECASE)
+
+
+def names_applicant(line: ChatLine, name: str) -> bool:
+    """Return whether a chat line gives this name as a word of its own."""
+    return bool(_build_name_pattern(name).search(line.words))
+
+
+def is_plain(line: ChatLine, name: str, flat: str) -> bool:
+    """Return whether a chat line holds only numbering, the name, the flat and the ready line's own words."""
+    words = re.sub(r"^\(?[0-9]{1,4}(?:[.、):]| (?![0-9]))", "", line.words)
+    own_words = re.compile("核对号|check number|[,:;.。、]", re.IGNORECASE)  # zh only
+    rest = own_words.sub(" ", _build_name_pattern(name).sub(" ", words, count=1)).strip()
+    return not rest or folded(rest) == folded(own_words.sub(" ", to_simplified(flat)).strip())

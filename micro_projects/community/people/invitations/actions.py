@@ -21,6 +21,7 @@ from micro_projects.community.people.requests.join_rules import SIGNED_IN_ALREAD
 from micro_projects.community.people.roll import blind_index, households
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.roll.growth import record_growth
+from micro_projects.community.people.roll.removed_queries import find_removed, find_removed_people
 from micro_projects.community.people.roll.resident_actions import Details, require_on_none
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -70,6 +71,8 @@ def may_be_registered(by: Actor, place: Place, details: Details, now: datetime) 
     if by.person_id is None and queries.has_imported_list(place.id):
         return True
     claim = (details.name, details.household)
+    if any(row.person_id != by.person_id for row in find_removed(place.id, [claim])[claim]):
+        return True
     candidates, housemates = find_on_record(place, [claim], now)[claim]
     person_ids = {
         candidate.person_id
@@ -108,6 +111,7 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
     require(not may_be_registered(by, place, details, now), rules.REGISTERED_ALREADY)
     person_id = by.person_id or people_actions.add_person(by, details.name, now, phone=details.phone).id
     require_on_none(person_id, place)
+    require(not find_removed_people(place.id, [person_id]), rules.WAS_REMOVED)
     entry = people_actions.enrol(
         place.id, None, person_id, households.match_household(place.id, details.household)[0], now
     )

@@ -21,6 +21,7 @@ from micro_projects.community.people.activation.views import INVITATION, is_anot
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.guest_limits import record_attempt
 from micro_projects.community.people.invitations import actions, queries, rules
+from micro_projects.community.people.invitations.buildings import list_offered_buildings
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
@@ -117,14 +118,7 @@ def join() -> ResponseReturnValue:
     held = None if actor else _find_waiting_application(communities)
     if held and intent is None and not read_secret(INVITATION, now()) and not request.form.get("code"):
         return redirect(url_for("people.show_application"), 303)
-    form = JoinForm(place=request.args.get("place"), code=read_secret(INVITATION, now()))
-    form.place.choices = [
-        SelectChoice(*choice) for choice in place_queries.choices(communities, get_place_name).items()
-    ]
-    if len(communities) == 1:
-        form.place.data = communities[0].code
-    elif "place" not in request.args:
-        form.place.choices.insert(0, SelectChoice("", _("请选择")))
+    form = _build_join_form(communities)
     visit = _Visit(form, intent, next_page, held if intent else None)
     if request.method == "POST" and not visit.validate():
         return _render_join_page(visit, None), 422
@@ -136,6 +130,23 @@ def join() -> ResponseReturnValue:
         ahead=lambda: _limit_rate(form),
         within=begin_write,
     )
+
+
+def _build_join_form(communities: Sequence[Place]) -> JoinForm:
+    """Return the form, with the community's buildings if the link or the site leaves only one community."""
+    form = JoinForm(code=read_secret(INVITATION, now()))
+    linked = [community for community in communities if community.code == request.values.get("place")]
+    if linked and (request.method != "POST" or "building" in request.form):
+        communities = linked
+    form.place.choices = [
+        SelectChoice(*choice) for choice in place_queries.choices(communities, get_place_name).items()
+    ]
+    if len(communities) == 1:
+        form.place.data = communities[0].code
+        form.offer_buildings(list_offered_buildings(communities[0].id))
+    else:
+        form.place.choices.insert(0, SelectChoice("", _("请选择")))
+    return form
 
 
 class _Visit(NamedTuple):
@@ -174,14 +185,14 @@ def _limit_rate(form: JoinForm) -> None:
     if not form.code.data:
         record_attempt({f"join|{address}": join_rules.PER_ADDRESS, "join": join_rules.IN_ALL}, TOO_MANY)
     elif not queries.find_valid(form.code.data, now()):
-        count_attempt(f"{form.name.data}|{form.household.data}", address)
+        count_attempt(f"{form.name.data}|{form.flat}", address)
 
 
 def _redeem_invitation(visit: _Visit, at: datetime) -> str:
     """Redeem the form's code and return the next page's URL. Who may be on record already must apply instead."""
     form = visit.form
     by = get_actor_or_none() or request_actions.VISITOR
-    details = Details(form.name.data, phone=form.phone.data or "", household=form.household.data)
+    details = Details(form.name.data, phone=form.phone.data or "", household=form.flat)
     invitation = queries.find_valid(form.code.data, at)
     if by.person_id is None and invitation is None:
         # its holder left at the password page
@@ -225,10 +236,11 @@ def _apply(visit: _Visit, at: datetime) -> str:
         application = join_actions.apply_to_join(
             request_actions.VISITOR,
             place_queries.community(form.place.data),
-            Details(form.name.data, household=form.household.data),
+            Details(form.name.data, household=form.flat),
             code,
             at,
             recovery=form.recovery.data,
+            phone_mark=applicant_phone.mark_phone(code),
         )
     if intent is not None:
         require_unchanged(intent.version)
@@ -245,5 +257,5 @@ def _apply(visit: _Visit, at: datetime) -> str:
 def _derive_tracking_code(form: JoinForm) -> str:
     """Return a code that only this session can get, and that a double click does not change."""
     page_token = request.form.get("once") or secrets.token_hex()
-    submission = [session["csrf_token"], page_token, form.place.data, form.name.data, form.household.data]
+    submission = [session["csrf_token"], page_token, form.place.data, form.name.data, form.flat]
     return base32.of_secret(people_queries.vault().index("request-code", json.dumps(submission)), LENGTH)

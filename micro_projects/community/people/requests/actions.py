@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from flask import url_for
+from sqlalchemy import update
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -21,7 +22,7 @@ from micro_projects.community.people.recovery.queries import find_administrator
 from micro_projects.community.people.recovery.rules import NEEDS_TWO
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules as request_rules
-from micro_projects.community.people.requests.join_models import JoinApplication
+from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.roll import resident_actions, resident_rules
 from micro_projects.community.people.roll.flat_queries import find_namesakes
@@ -193,6 +194,8 @@ def record_outcome(
     by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime
 ) -> None:
     """Record and audit a request's outcome, and delete its encrypted data."""
+    if outcome != "confirmed":
+        _unlink_applicant(request)
     request.decided_at = now
     request.decided_by = by.person_id
     request.outcome = outcome
@@ -209,6 +212,15 @@ def record_outcome(
         request=request.id,
         **({"withdrawn": True} if by is VISITOR else {}),
     )
+
+
+def _unlink_applicant(request: PersonRequest) -> None:
+    """Clear whatever ties an unsuccessful application from the joining link to a person or a phone."""
+    if application := db.session.get(JoinApplication, request.id):
+        db.session.execute(update(PendingAction).filter_by(application_id=request.id).values(sealed=None))
+        application.person_id = None
+        application.phone_mac = None
+        request.administrator_id = None
 
 
 def require_own_number(by: Actor, national_id: str) -> None:

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
-from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import whereabouts
 from micro_projects.community.people.blueprint import bp
@@ -13,14 +12,17 @@ from micro_projects.community.people.requests import admission_queries, join_act
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.counter_views import render_waiting_page
 from micro_projects.community.people.requests.forms import PastedChat
-from micro_projects.community.people.roll.flat_rules import read_building
+from micro_projects.community.people.requests.pasted_chat import (
+    KeptChat,
+    keep_chat,
+    read_choices,
+    render_chat,
+)
 from micro_projects.community.places import queries as place_queries
-from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.kernel.refusal import N_
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
-from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import ask_first
 from micro_projects.web.transactions import begin_write
@@ -36,7 +38,7 @@ def match_applicants(place: str) -> ResponseReturnValue:
         form,
         lambda at: join_actions.enter_numbers(get_actor(), community, form.lines.data, at),
         lambda refused: render_waiting_page(community, form, refused),
-        lambda _: (_render_matches(community, form, None), 200),
+        lambda _: keep_chat(community, KeptChat(form.lines.data)),
         within=begin_write,
     )
 
@@ -47,35 +49,12 @@ def confirm_applicants(place: str) -> ResponseReturnValue:
     """Confirm the ticked applicants."""
     community = place_queries.community(place)
     form = PastedChat()
-    choices = _read_choices()
+    chat = KeptChat(form.lines.data or "", is_reviewed=True)
     return handle_form(
         form,
-        lambda at: join_actions.confirm_many(get_actor(), community, form.lines.data, choices, at),
-        lambda refused: _render_matches(community, form, refused),
-        lambda count: url_for("people.person_requests", place=place, confirmed=count),
-    )
-
-
-def _read_choices() -> set[str]:
-    """Return the ticks, and the answers about applicants who each have a question of their own."""
-    names = [name for name in request.form if name.startswith("chosen")]
-    return {choice for name in names for choice in request.form.getlist(name) if choice}
-
-
-def _render_matches(place: Place, form: PastedChat, refused: Refused | None) -> str:
-    permit(get_actor(), "people.decide_request", place.id, place.path)
-    return render_template(
-        "community/people/requests/matches.html",
-        place=place,
-        form=form,
-        reading=join_queries.match_chat(place, form.lines.data or "", now()),
-        choices=_read_choices(),
-        is_plain=join_rules.is_plain,
-        is_voting=people_hookspecs.check_vote_under_way(place.id),
-        buildings=join_queries.list_buildings(place.id),
-        read_building=read_building,
-        reasons=join_rules.SET_APART | join_rules.LINE_FAULTS,
-        extra=format_refusal_lines(refused),
+        lambda at: join_actions.confirm_many(get_actor(), community, chat.lines, read_choices(), at),
+        lambda refused: render_chat(community, chat, refused),
+        lambda count: keep_chat(community, chat, count),
     )
 
 

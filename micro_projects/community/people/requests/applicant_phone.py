@@ -8,6 +8,7 @@ from urllib.parse import parse_qs, urlencode
 
 from flask import Response, after_this_request, current_app, request
 
+from micro_projects.community.people.queries import vault
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.queries import decrypt_form_data
@@ -15,6 +16,7 @@ from micro_projects.web import remembered_phone
 from micro_projects.web.security import same_site
 
 _COOKIE = "applied"
+_MARK_COOKIE = "applicant_phone"
 _MOST_HELD = 8
 """Applications on one phone, which a household may share."""
 
@@ -62,16 +64,33 @@ def drop_application(dropped: HeldApplication) -> None:
 
 
 def _store_codes(codes: Sequence[str], next_page: str, policy: str) -> None:
-    """Set the cookie with this request's response, or delete it if there are no codes."""
+    values = {"code": codes, "next": next_page[:300], "policy": policy[:80]}
+    _set_cookie(_COOKIE, urlencode(values, doseq=True) if codes else "")
+
+
+def mark_phone(code: str) -> str:
+    """Return the mark that all this browser's applications share; empty at a counter, which serves many flats.
+
+    A new one is derived from the first application's `code`, so that a double click gives one mark.
+    """
+    if remembered_phone.is_shared():
+        return ""
+    mark = request.cookies.get(_MARK_COOKIE) or vault().index("applicant-phone", code).hex()
+    _set_cookie(_MARK_COOKIE, mark)
+    return mark
+
+
+def _set_cookie(name: str, value: str) -> None:
+    """Set a cookie with this request's response, or delete it if the value is empty."""
 
     @after_this_request
     def set_cookie(response: Response) -> Response:
-        if not codes:
-            response.delete_cookie(_COOKIE)
+        if not value:
+            response.delete_cookie(name)
             return response
         response.set_cookie(
-            _COOKIE,
-            urlencode({"code": codes, "next": next_page[:300], "policy": policy[:80]}, doseq=True),
+            name,
+            value,
             max_age=None if remembered_phone.is_shared() else rules.LAPSES + join_rules.SIGN_IN_WITHIN,
             httponly=True,
             secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),

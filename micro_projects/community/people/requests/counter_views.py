@@ -7,6 +7,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.matching import bare
@@ -14,6 +15,7 @@ from micro_projects.community.people.requests import actions, join_actions, join
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.forms import ConfirmApplicant, PastedChat, RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
+from micro_projects.community.people.requests.pasted_chat import find_chat, render_chat
 from micro_projects.community.people.roll import households
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -28,8 +30,10 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/c/<place>/requests")
 @allow("people.decide_request")
 def person_requests(place: str) -> str:
-    """List the residents' registration and correction requests that await a decision in a community, oldest first."""
-    return render_waiting_page(place_queries.community(place), PastedChat(), None)
+    """List a community's waiting requests, oldest first, or those of the chat that staff have pasted."""
+    community = place_queries.community(place)
+    chat = find_chat(community)
+    return render_chat(community, chat) if chat else render_waiting_page(community, PastedChat(), None)
 
 
 def render_waiting_page(community: Place, form: PastedChat, refused: Refused | None) -> str:
@@ -106,20 +110,44 @@ def _render_request_page(
 
 def _find_match(place: Place, pending_request: PersonRequest) -> join_queries.Match | None:
     """Return the request's match if it is a waiting application from the joining link."""
+    if chat := find_chat(place):  # it adds what their line says
+        for _line, match in join_queries.match_chat(place, chat.lines, now()).found:
+            if match.application.id == pending_request.id:
+                return match
     matches = join_queries.match_waiting(place, now())
     return next((match for match in matches if match.application.id == pending_request.id), None)
 
 
 def _build_applicant_form(match: join_queries.Match) -> ConfirmApplicant:
-    """Return the form that offers each candidate. Only an undoubted one is chosen in advance."""
-    form = ConfirmApplicant(person=None if match.set_apart else match.choice.rpartition(":")[2])
+    """Return the form that offers each candidate. Only an undoubted one is chosen in advance, and never in a vote."""
+    is_voting = people_hookspecs.check_vote_under_way(match.application.request.place_id)
+    chosen = match.listed if match.is_undoubted and not is_voting else None
+    form = ConfirmApplicant(person=str(chosen.person_id) if chosen else None)
     form.person.choices = [
+        SelectChoice(
+            str(former.person_id),
+            _("就是%(name)s（%(flat)s）：恢复到名册", name=former.name, flat=former.flat),
+        )
+        for former in match.removed
+    ]
+    form.person.choices += [
         SelectChoice(str(candidate.person_id), _describe_candidate(candidate))
         for candidate in match.candidates + match.housemates
     ]
-    if match.may_be_added:
-        form.person.choices.append(SelectChoice("0", _("名册之外的另一位居民：新列入名册")))
+    form.person.choices += [
+        SelectChoice(
+            "0" if home == match.homes[-1] else f"0:{home}",
+            _("另一位居民，确知住在%(flat)s且已成年：列入名册", flat=home),
+        )
+        for home in match.homes
+    ]
     return form
+
+
+def _build_return_url(place: Place, confirmed: int | None = None) -> str:
+    """Return the URL of the pasted chat that staff came from, or else of the waiting requests."""
+    chat = request.values.get("chat") or None
+    return url_for("people.person_requests", place=place.code, chat=chat, confirmed=confirmed)
 
 
 def _describe_candidate(candidate: join_queries.Candidate) -> str:
@@ -145,6 +173,7 @@ def _render_applicant_page(
         reasons=join_rules.SET_APART,
         form=form,
         refusal_form=refusal_form,
+        return_url=_build_return_url(place),
         extra=extra,
     )
 
@@ -165,15 +194,16 @@ def confirm_request(place: str, token: str) -> ResponseReturnValue:
     community = _get_permitted_community(place)
     if match := _find_match(community, request_queries.request_(token, community.id)):
         form = _build_applicant_form(match)
+        person_id, _colon, home = (form.person.data or "").partition(":")
         return handle_form(
             form,
             lambda at: join_actions.confirm_one(
-                get_actor(), community, token, bare(form.number.data), int(form.person.data), at
+                get_actor(), community, token, bare(form.number.data), int(person_id), at, home=home
             ),
             lambda refused: _render_applicant_page(
                 community, match, form, RefuseRequest(None), format_refusal_lines(refused)
             ),
-            url_for("people.person_requests", place=community.code, confirmed=1),
+            _build_return_url(community, 1),
         )
     return handle_form(
         None,
@@ -202,7 +232,7 @@ def refuse_request(place: str, token: str) -> ResponseReturnValue:
         lambda refused: _render_request_page(
             community, request_queries.request_(token, community.id), form, format_refusal_lines(refused)
         ),
-        url_for("people.person_requests", place=community.code),
+        _build_return_url(community),
     )
 
 

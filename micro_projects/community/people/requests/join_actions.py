@@ -9,6 +9,7 @@ from datetime import datetime
 
 from flask import url_for
 from flask_babel import gettext as _
+from sqlalchemy import update
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -16,12 +17,13 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.matching import fold_name
-from micro_projects.community.people.models import Account
+from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.people.roll.resident_actions import Details, add_resident
+from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.people.sign_in.resident_actions import open_without_password
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -37,9 +39,19 @@ _RECOVERED = N_(
 
 
 def apply_to_join(
-    by: Actor, place: Place, details: Details, code: str, now: datetime, *, recovery: bool = False
+    by: Actor,
+    place: Place,
+    details: Details,
+    code: str,
+    now: datetime,
+    *,
+    recovery: bool = False,
+    phone_mark: str = "",
 ) -> JoinApplication:
-    """File an application under the tracking `code`, once. Its outcome does not depend on who is on the roll."""
+    """File an application under the tracking `code`, once. Its outcome does not depend on who is on the roll.
+
+    `phone_mark` is the same for all applications from one browser.
+    """
     permit(by, "people.ask_counter", place.id, place.path)
     typed = {"name": details.name, "household": details.household, "recovery": "yes" if recovery else ""}
     request_actions.file_request(by, place, "register", typed, now, code)
@@ -49,7 +61,7 @@ def apply_to_join(
         application = JoinApplication(
             request=request,
             masked_name=public_name(details.name),
-            person_id=request_queries.find_requester(request),
+            phone_mac=activation_queries.mac(phone_mark) if phone_mark else None,
         )
         db.session.add(application)
         db.session.flush()
@@ -119,31 +131,44 @@ def confirm_many(by: Actor, place: Place, pasted: str, choices: Collection[str],
     require(choices, join_rules.NONE_CHOSEN)
     found = join_queries.match_chat(place, pasted, now).found
     chosen = [
-        (match, candidate)
+        (match, candidate, match.additions.get(choice, match.flat))
         for _line, match in found
         for choice, candidate in match.bulk_choices.items()
         if choice in choices
     ]
-    application_ids = {match.application.id for match, _candidate in chosen}
-    require(len(application_ids) == len(set(choices)), join_rules.MATCH_CHANGED)
-    residents = Counter((row.person_id, row.name) for _match, row in chosen if row)
+    application_ids = {match.application.id for match, _candidate, _home in chosen}
+    require(len(application_ids) == len(chosen) == len(set(choices)), join_rules.MATCH_CHANGED)
+    residents = Counter((row.person_id, row.name) for _match, row, _home in chosen if row)
     for (_person_id, name), count in residents.items():
         require(count == 1, join_rules.CHOSEN_TWICE, name=name)
-    for match, candidate in chosen:
-        _admit(by, place, match, candidate, now)
+    for match, candidate, home in chosen:
+        _admit(by, place, match, candidate, home, now)
     return len(chosen)
 
 
-def confirm_one(by: Actor, place: Place, token: str, number: str, person_id: int, now: datetime) -> None:
-    """Confirm that an applicant is the candidate `person_id`, or with 0 somebody new. Any account is recovered."""
+def confirm_one(
+    by: Actor, place: Place, token: str, number: str, person_id: int, now: datetime, *, home: str = ""
+) -> None:
+    """Confirm that an applicant is the candidate or removed resident `person_id`, or with 0 somebody new.
+
+    Any account is recovered. Somebody new joins `home`, one of `Match.homes`; by default the flat as they wrote it.
+    """
     permit(by, "people.decide_request", place.id, place.path)
-    matches = {row.application.request.token: row for row in join_queries.match_waiting(place, now)}
-    match = require_found(matches.get(token), rules.DECIDED)
+    match = _get_match(place, token, now)
     require(number == join_queries.get_check_number(match.application), join_rules.WRONG_NUMBER)
+    if former := next((row for row in match.removed if row.person_id == person_id), None):
+        restore_resident(by, place, db.session.get_one(RollEntry, former.entry_id), now)
+        match = _get_match(place, token, now)
     candidate = next((row for row in match.candidates + match.housemates if row.person_id == person_id), None)
     require(candidate or not person_id, join_rules.MATCH_CHANGED)
     require(candidate or match.may_be_added, join_rules.NOT_ADDED)
-    _admit(by, place, match, candidate, now)
+    require(not home or home in match.homes, join_rules.MATCH_CHANGED)
+    _admit(by, place, match, candidate, home or match.flat, now)
+
+
+def _get_match(place: Place, token: str, now: datetime) -> join_queries.Match:
+    matches = {row.application.request.token: row for row in join_queries.match_waiting(place, now)}
+    return require_found(matches.get(token), rules.DECIDED)
 
 
 def _admit(
@@ -151,6 +176,7 @@ def _admit(
     place: Place,
     match: join_queries.Match,
     candidate: join_queries.Candidate | None,
+    home: str,
     now: datetime,
 ) -> None:
     """Open the applicant's account for their phone, and do what they came to do."""
@@ -158,7 +184,7 @@ def _admit(
     request = application.request
     assert request.mac is not None and request.wrapped is not None
     if candidate is None:
-        person_id = add_resident(by, place, Details(match.name, household=match.flat), now).person_id
+        person_id = add_resident(by, place, Details(match.name, household=home), now).person_id
         application.way = "added"
     else:
         person_id = candidate.person_id
@@ -232,3 +258,8 @@ def claim_account(by: Actor, application: JoinApplication, now: datetime) -> Acc
     has_role = activation_queries.ties([account.person_id], now)[account.person_id].roles
     is_in_time = now <= application.signed_in_at + join_rules.SIGN_IN_RETRY
     return account if is_usable and is_in_time and not has_role else None
+
+
+def forget_phones(person_id: int) -> None:
+    """Forget from which phones a person applied."""
+    db.session.execute(update(JoinApplication).filter_by(person_id=person_id).values(phone_mac=None))

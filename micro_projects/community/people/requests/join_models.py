@@ -23,7 +23,7 @@ class JoinApplication(Base):
     masked_name: Mapped[str]
     """Outlives the submitted details, so that the auditor sees who was refused."""
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), index=True)
-    """Who was admitted; until then, the one listed resident with that name and flat, if any."""
+    """Who was admitted."""
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The colleague who last entered its check number."""
     way: Mapped[str | None]
@@ -31,6 +31,8 @@ class JoinApplication(Base):
     epoch: Mapped[int | None]
     """The account's session version at confirmation; the phone is signed in only while it is unchanged."""
     signed_in_at: Mapped[datetime | None]
+    phone_mac: Mapped[bytes | None] = mapped_column(index=True)
+    """Keyed hash of the random mark in the applicant's browser. Cleared unless it waits or was confirmed."""
 
 
 class PendingAction(Base):

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+import re
+from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import NamedTuple
 
@@ -19,18 +20,25 @@ from micro_projects.community.people.requests import join_rules
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
+from micro_projects.community.people.requests.sender_rules import Directory, Sender
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.blind_index_rules import initials, plain
 from micro_projects.community.people.roll.flat_rules import (
+    FlatIndex,
     FlatMatch,
     compare_flats,
     find_alike_flats,
+    folded,
     read_building,
 )
 from micro_projects.community.people.roll.models import RollClue
+from micro_projects.community.people.roll.removed_queries import RemovedResident, find_removed
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.tables.cell_types import says_none
+from micro_projects.kernel.tuples import unpacks_until
+
+_ASKED_TOGETHER = ("namesake", "doubtful_flat", "occupied")
+"""Keys of `join_rules.SET_APART` that staff answer beside the ticks. The others need the applicant's own page."""
 
 
 class Candidate(NamedTuple):
@@ -68,53 +76,91 @@ class Match:
     has_rival: bool
     housemates: list[Candidate]
     fellow_applicants: list[str]
-    """The names in other waiting applications for this flat, if the applicant has no candidate."""
+    """The names in other waiting applications for this flat, unless the applicant is `listed`."""
     claimed_ids: Collection[int]
-    """The candidates of all waiting applications."""
+    """Those whom any waiting application fits."""
+    listed: Candidate | None = None
+    """The one resident whom the name and flat fit."""
+    removed: Sequence[RemovedResident] = ()
+    """Former residents of that name and flat, unless the applicant is `listed`."""
+    homes: Sequence[str] = ()
+    """The flats in which the applicant could be added: the listed ones that theirs may be, then theirs."""
+    other_flats: Sequence[str] = ()
+    """The other flats for which the same phone has applied."""
+    sender: Sender = field(default_factory=Sender)
+    """What their line in a pasted chat shows."""
+
+    @property
+    def namesakes(self) -> list[Candidate]:
+        """The candidates who have exactly the applicant's name."""
+        return [row for row in self.candidates if fold_name(row.name) == fold_name(self.name)]
 
     @property
     def set_apart(self) -> str:
         """The key of `join_rules.SET_APART` that keeps it from being confirmed by a tick, or an empty string."""
+        # a role holder who is on no roll may be the listed resident too
+        suspects = [row for row in self.namesakes if not self.listed or row == self.listed or not row.flat]
+        is_unlisted = self.listed is None
         reasons = {
             "competing": self.has_rival,
-            "in_office": any(candidate.in_office for candidate in self.candidates),
-            "namesake": len(self.candidates) > 1
-            or any(fold_name(candidate.name) != fold_name(self.name) for candidate in self.candidates),
-            "has_account": any(candidate.has_account for candidate in self.candidates),
-            "doubtful_flat": any(not candidate.is_exact for candidate in self.candidates),
-            "not_found": not self.candidates and not self.may_be_added,
-            "occupied": bool(self.housemates or self.fellow_applicants),
+            "in_office": any(row.in_office for row in suspects),
+            "has_account": any(row.has_account for row in suspects),
+            "removed": bool(self.removed),
+            "several_flats": bool(self.other_flats),
+            "other_sender": bool(self.sender.other_home),
+            "doubtful_flat": is_unlisted and len(self.namesakes) == len(self.candidates) == 1,
+            "namesake": is_unlisted and bool(self.candidates),
+            "not_found": is_unlisted and not self.may_be_added,
+            "occupied": is_unlisted and bool(self.housemates or self.fellow_applicants),
         }
         return next((reason for reason, applies in reasons.items() if applies), "")
 
     @property
+    def joined_namesakes(self) -> list[Candidate]:
+        """Namesakes at other flats who have an account or want one: one owner of two flats would vote twice."""
+        return [row for row in self.namesakes if row != self.listed and not self._is_free(row)]
+
+    @property
+    def is_undoubted(self) -> bool:
+        """Whether only its sender remains to be checked."""
+        is_clear = self.listed is not None and not self.set_apart
+        return is_clear and self.sender.gives_name and not self.joined_namesakes
+
+    @property
     def choice(self) -> str:
         """Identifies the application with the match that staff were shown."""
-        return f"{self.application.request.token}:{self.candidates[0].person_id if self.candidates else 0}"
+        return f"{self.application.request.token}:{self.listed.person_id if self.listed else 0}"
+
+    @property
+    def additions(self) -> dict[str, str]:
+        """The `homes` by form value, if staff are asked who the applicant is."""
+        # the count voids a choice that was made before somebody else appeared at the flat
+        known = len(self.candidates) + len(self.housemates) + len(self.fellow_applicants)
+        return {f"{self.application.request.token}:0:{known}:{home}": home for home in self.homes}
 
     @property
     def bulk_choices(self) -> dict[str, Candidate | None]:
         """Who the applicant may be confirmed as among many, by form value; None is somebody new."""
-        if self.set_apart != "occupied":
-            return {} if self.set_apart else {self.choice: next(iter(self.candidates), None)}
+        if self.set_apart not in _ASKED_TOGETHER:
+            return {} if self.set_apart else {self.choice: self.listed}
         token = self.application.request.token
-        choices: dict[str, Candidate | None] = {
-            f"{token}:{row.person_id}": row
-            for row in self.housemates
-            if not (row.has_account or row.in_office or row.person_id in self.claimed_ids)
-        }
-        # the count voids a choice that was made before somebody else appeared at the flat
-        return choices | {f"{token}:0:{len(self.housemates) + len(self.fellow_applicants)}": None}
+        residents = filter(self._is_free, self.candidates + self.housemates)
+        return {**{f"{token}:{row.person_id}": row for row in residents}, **dict.fromkeys(self.additions)}
+
+    def _is_free(self, resident: Candidate) -> bool:
+        return not (resident.has_account or resident.in_office or resident.person_id in self.claimed_ids)
 
 
+@unpacks_until("decided")
 class ChatReading(NamedTuple):
-    """What a pasted chat says about a community's applications."""
+    """What a pasted chat says about a community's applications. Each of its numbers is in one of the lists."""
 
     found: list[tuple[join_rules.ChatLine, Match]]
     faults: list[tuple[join_rules.ChatLine, str]]
-    """Lines that fit no application, with a key of `join_rules.LINE_FAULTS`."""
+    """Lines that fit no waiting application, with a key of `join_rules.LINE_FAULTS`."""
     decided: int
     """How many lines concern applications that are decided already."""
+    confirmed: Sequence[join_rules.ChatLine] = ()
 
 
 def joins_by_link(place: Place | int) -> bool:
@@ -194,34 +240,97 @@ def match_waiting(place: Place, now: datetime) -> list[Match]:
     waiting = [(row, decrypt_form_data(row.request)) for row in list_waiting(place.id)]
     claims = [(details["name"], details["household"]) for _, details in waiting]
     on_record = find_on_record(place, claims, now) if claims else {}
-    claimed_ids = {row.person_id for found in on_record.values() for row in found.candidates}
+    removed = find_removed(place.id, claims)
+    fitting = {
+        claim: [row for row in found.candidates if _fits(row, *claim)] for claim, found in on_record.items()
+    }
+    claim_counts = Counter(row.person_id for claim in claims for row in fitting[claim])
+    flats_by_phone = _list_flats_by_phone(place.id, [(row, details["household"]) for row, details in waiting])
     flats_by_name: defaultdict[str, list[str]] = defaultdict(list)
     names_by_flat: defaultdict[str, list[str]] = defaultdict(list)
     for name, flat in claims:
         flats_by_name[fold_name(name)].append(flat)
         names_by_flat[flat].append(name)
+    claimed_flats = FlatIndex(names_by_flat)
     matches = []
     for (application, details), (name, flat) in zip(waiting, claims, strict=True):
         candidates, housemates = on_record[name, flat]
-        is_listed = any(candidate.is_exact for candidate in candidates)
-        namesake_flats = flats_by_name[fold_name(name)]
-        shared_flats = [] if candidates else find_alike_flats(flat, names_by_flat)
+        fits = fitting[name, flat]
+        listed = fits[0] if len(fits) == 1 else None
+        may_be_added = not (
+            any(row.is_exact for row in fits) or details.get("recovery") or place.needs_id_number
+        )
+        # two unlisted namesakes may be one person twice, wherever they say that they live
+        rival_flats = flats_by_name[fold_name(name)]
+        rival_flats = find_alike_flats(flat, rival_flats) if candidates else rival_flats
+        shared_flats = [] if listed else claimed_flats.find_alike(flat)
         fellows = [other for shared in shared_flats for other in names_by_flat[shared] if other != name]
+        phone_flats = flats_by_phone.get(application.phone_mac, {})
         matches.append(
             Match(
                 application,
                 name,
                 flat,
                 candidates,
-                may_be_added=not (is_listed or details.get("recovery") or place.needs_id_number),
-                # two unlisted namesakes may be one person twice, wherever they say that they live
-                has_rival=len(find_alike_flats(flat, namesake_flats) if candidates else namesake_flats) > 1,
+                may_be_added=may_be_added,
+                has_rival=len(rival_flats) > 1 or any(claim_counts[row.person_id] > 1 for row in fits),
                 housemates=housemates,
                 fellow_applicants=fellows[: join_rules.MOST_HOUSEMATES],
-                claimed_ids=claimed_ids,
+                claimed_ids=claim_counts.keys(),
+                listed=listed,
+                removed=[] if listed else removed[name, flat],
+                homes=_list_homes(flat, candidates + housemates) if may_be_added else [],
+                other_flats=[
+                    other
+                    for other in phone_flats
+                    if compare_flats(listed.flat if listed else flat, other) is FlatMatch.DIFFERENT
+                    and other != flat
+                ],
             )
         )
     return matches
+
+
+def _fits(candidate: Candidate, name: str, flat: str) -> bool:
+    """Return whether a candidate has this name and door, in a flat that may differ only by a part left out."""
+    if candidate.is_exact or fold_name(candidate.name) != fold_name(name):
+        return candidate.is_exact
+    typed, listed = (re.sub("[^0-9]", "", folded(written))[-3:] for written in (flat, candidate.flat))
+    return (
+        len(typed) == 3 and typed == listed and compare_flats(flat, candidate.flat) is not FlatMatch.DIFFERENT
+    )
+
+
+def _list_homes(flat: str, residents: Sequence[Candidate]) -> list[str]:
+    """Return a flat's listed spelling or, if it has none, the listed flats that it may be and then itself."""
+    alike = find_alike_flats(flat, dict.fromkeys(row.flat for row in residents if row.flat))
+    return [home for home in alike if compare_flats(flat, home) is FlatMatch.SAME][:1] or [*alike, flat]
+
+
+def _list_flats_by_phone(
+    place_id: int, waiting: Sequence[tuple[JoinApplication, str]]
+) -> dict[bytes | None, dict[str, None]]:
+    """Return the distinct flats of the waiting and the confirmed applications of each phone that has one waiting."""
+    marked = [(row.phone_mac, flat) for row, flat in waiting if row.phone_mac]
+    query = select(JoinApplication.phone_mac, RollEntry.household).where(
+        JoinApplication.phone_mac.in_({mac for mac, _flat in marked}),
+        RollEntry.person_id == JoinApplication.person_id,
+        RollEntry.place_id == place_id,
+        RollEntry.removed_at.is_(None),
+    )
+    flats: defaultdict[bytes | None, dict[str, None]] = defaultdict(dict)
+    for mac, flat in [*marked, *(db.session.execute(query) if marked else ())]:
+        if len(flats[mac]) < join_rules.MOST_HOUSEMATES:
+            flats[mac][flat] = None
+    return flats
+
+
+def _load_homes(place_id: int) -> dict[int, str]:
+    """Return the flat of everybody on a roll, by person id."""
+    query = select(RollEntry.person_id, RollEntry.household).where(
+        RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+    )
+    return {row.person_id: row.household for row in db.session.execute(query.order_by(RollEntry.id))}
 
 
 def find_on_record(
@@ -232,10 +341,7 @@ def find_on_record(
     Residents and role holders of that name are candidates. Unless one is listed at that flat, so are residents whose
     name sounds the same, and those of the flat with a similar name.
     """
-    query = select(RollEntry.person_id, RollEntry.household).where(
-        RollEntry.place_id == place.id, RollEntry.removed_at.is_(None)
-    )
-    homes = {row.person_id: row.household for row in db.session.execute(query.order_by(RollEntry.id))}
+    homes = _load_homes(place.id)
     names = _load_names_like(place.id, {name for name, _ in claims})
     by_name: defaultdict[str, list[int]] = defaultdict(list)
     by_sound: defaultdict[str, list[int]] = defaultdict(list)
@@ -301,41 +407,68 @@ def _find_households(homes: Mapping[int, str], flats: Collection[str]) -> dict[s
     """Return who may live in each flat, those who certainly do first. `homes` has the flats by person id."""
     residents: defaultdict[str, list[int]] = defaultdict(list)
     for person_id, home in homes.items():
-        if flats and home and not says_none(home):
-            residents[home].append(person_id)
-    households = {}
-    for flat in flats:
-        alike = find_alike_flats(flat, residents)
-        alike.sort(key=lambda home: compare_flats(flat, home) is not FlatMatch.SAME)
-        households[flat] = [key for home in alike for key in residents[home]][: join_rules.MOST_HOUSEMATES]
-    return households
+        residents[home].append(person_id)
+    index = FlatIndex(residents if flats else ())
+    return {
+        flat: [key for home in index.find_alike(flat) for key in residents[home]][
+            : join_rules.MOST_HOUSEMATES
+        ]
+        for flat in flats
+    }
 
 
 def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
-    """Find the application behind each pasted line. Both its number and its name must fit.
+    """Find the application behind each pasted number, and what its line shows of the sender.
 
     A number entered alone needs no name: the applicant is there, and staff are shown whose it is.
     """
     lines = join_rules.read_chat(pasted)
-    is_number_alone = len(lines) == 1 and not lines[0].words
     by_number: defaultdict[str, list[Match]] = defaultdict(list)
     for match in match_waiting(place, now):
         by_number[get_check_number(match.application)].append(match)
-    decided = {get_check_number(row) for row in list_decided(place.id, 0, join_rules.MOST_LINES)}
-    found: dict[int, tuple[join_rules.ChatLine, Match]] = {}
+    outcomes = _load_outcomes(place.id)
+    is_number_alone = len(lines) == 1 and not lines[0].words
+    directory = None if is_number_alone or not by_number else _load_directory(place.id)
+    readings: defaultdict[int, list[tuple[join_rules.ChatLine, Match]]] = defaultdict(list)
     faults = []
-    decided_count = 0
+    confirmed = []
     for line in lines:
-        numbered = by_number[line.number]
-        named = [row for row in numbered if is_number_alone or join_rules.names_applicant(line, row.name)]
-        if not line.number:
-            faults.append((line, "no_number"))
-        elif named and named[0].application.id in found:
-            faults.append((line, "repeated"))
-        elif named:
-            found |= {match.application.id: (line, match) for match in named}
-        elif line.number in decided:
-            decided_count += 1
+        if line.number in by_number:
+            for match in _read_senders(line, by_number[line.number], directory):
+                readings[match.application.id].append((line, match))
+        elif outcomes.get(line.number) == "confirmed":
+            confirmed.append(line)
         else:
-            faults.append((line, "other_name" if numbered else "unknown"))
-    return ChatReading(list(found.values()), faults, decided_count)
+            faults.append(
+                (line, "ended" if line.number in outcomes else "unknown" if line.number else "no_number")
+            )
+    found = []
+    for repeats in readings.values():  # somebody who was asked to post again is judged by the better line
+        repeats.sort(key=lambda row: (bool(row[1].sender.other_home), not row[1].sender.gives_name))
+        found.append(repeats[0])
+        faults += [(line, "repeated") for line, _match in repeats[1:]]
+    return ChatReading(found, faults, sum(line.number in outcomes for line in lines), confirmed)
+
+
+def _load_outcomes(place_id: int) -> dict[str, str | None]:
+    """Return by check number how a community's latest decided applications ended."""
+    decided = list_decided(place_id, 0, join_rules.MOST_LINES)
+    return {get_check_number(row): row.request.outcome for row in reversed(decided)}
+
+
+def _load_directory(place_id: int) -> Directory:
+    homes = _load_homes(place_id)
+    return Directory((name, homes[key]) for key, name in queries.secrets(list(homes), "name").items())
+
+
+def _read_senders(
+    line: join_rules.ChatLine, numbered: list[Match], directory: Directory | None
+) -> list[Match]:
+    """Return the applications with a line's number. If two have it by chance, the name decides."""
+    if directory is None:
+        return numbered
+    matches = [
+        replace(row, sender=directory.read_sender(line.words, row.name, (row.listed or row).flat))
+        for row in numbered
+    ]
+    return [match for match in matches if match.sender.gives_name] or matches

@@ -7,9 +7,9 @@ from datetime import timedelta
 from typing import NamedTuple
 from unicodedata import normalize
 
-from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.text import clean_line
 
 # Applications allowed per `community.people.rules.WINDOW`: twice a full meeting room from one address, and in total.
 PER_ADDRESS = 120
@@ -20,7 +20,8 @@ MOST_HOUSEMATES = 20
 """Residents shown beside one applicant; a flat written vaguely may fit the whole roll."""
 MOST_LINES = 1_000
 LONGEST_LINE = 200
-SIGN_IN_WITHIN = timedelta(days=60)
+"""Characters of a line that are shown and searched for names. Check numbers are read from all of it."""
+SIGN_IN_WITHIN = timedelta(days=365)
 """How long after confirmation the applicant's phone can still be signed in."""
 SIGN_IN_RETRY = timedelta(minutes=2)
 """How long it can be signed in again, in case the first response was lost."""
@@ -28,6 +29,9 @@ SIGN_IN_RETRY = timedelta(minutes=2)
 WAYS = {"listed": N_("已确认，名册原有"), "added": N_("已确认，新列入名册"), "recovered": N_("已找回账号")}
 SET_APART = {
     "competing": N_("另有同名的申请"),
+    "several_flats": N_("同一部手机为不同房号提交了申请"),
+    "other_sender": N_("这一行写有另一户的房号或居民，可能是他人代发"),
+    "removed": N_("与已移出名册的居民同名同房号"),
     "in_office": N_("与任职人员同名"),
     "has_account": N_("已有账号"),
     "namesake": N_("名册中有同名或姓名相近的居民"),
@@ -38,9 +42,9 @@ SET_APART = {
 """Why an application is never confirmed by a tick."""
 LINE_FAULTS = {
     "unknown": N_("没有此核对号的申请"),
-    "other_name": N_("姓名与该核对号的申请不符"),
     "no_number": N_("这一行没有六位核对号"),
-    "repeated": N_("与前面的一行是同一份申请"),
+    "repeated": N_("与另一行是同一份申请"),
+    "ended": N_("该申请已撤回、退回或过期"),
 }
 
 TOO_MANY_ACTIONS = Refusal(
@@ -79,58 +83,77 @@ SIGNED_IN_ALREADY = Refusal(
     N_("为本人登记，请填写本人姓名和邀请码；为他人登记，请先退出登录。"),
 )
 
-_NUMBER = re.compile(r"(?<![0-9])([0-9]{6})(?![0-9])")
-# A lookahead finds overlapping readings, so that the last in "302 481 167" is "481 167".
-_SPACED_NUMBER = re.compile(r"(?<![0-9])(?=([0-9]{3}-[0-9]{3}|[0-9](?: ?[0-9]){5})(?![0-9]))")
-_NUMBERING = re.compile(r"^\(?[0-9]{1,4}(?:[.、):]| (?![0-9]))")
-_OWN_WORDS = re.compile("核对号|check number|[,:;.。、]", re.IGNORECASE)  # zh only
-_HEADING = "#接龙"  # zh only
+_NUMBER = re.compile(
+    r"(?:核对[号码]|check number)\W{0,3}((?:[0-9][ -]?){5}[0-9])(?![0-9])|(?<![0-9])([0-9]{6})(?![0-9])",  # zh only
+    re.IGNORECASE,
+)
+# Retyped without its label: in groups, or run on from the door. The last reading counts.
+_RETYPED_NUMBER = re.compile(
+    r".*(?<![0-9])(?:([0-9]{3}-[0-9]{3}|[0-9](?: ?[0-9]){5})|[0-9]{3,4}([0-9]{6}))(?![0-9])"
+)
+_NUMBERING = re.compile(r"\(?[0-9]{1,4}(?:[.、):](?![0-9]{3,4}(?![0-9]))| (?![0-9]))")
+_LOST_BREAK = re.compile(r"\s(?=[0-9]{1,3}\. )")
+_ADDRESS = re.compile("https?://[!-~]+")
+_HEADINGS = ("#接龙", "#接龍", "#Group Note")  # zh only
 
 
 class ChatLine(NamedTuple):
-    """A pasted line and the check number in it, if any."""
+    """A check number in a pasted line, or a line that has none."""
 
     text: str
     number: str
     words: str
-    """The line without its check number."""
+    """What the line says up to this number or, for its last, to its end; without numbering and check numbers."""
 
 
 def read_chat(pasted: str) -> list[ChatLine]:
-    """Return a chat's distinct lines. Only a line's last number counts, so that one line is one claim.
+    """Return every check number of a chat's distinct lines, and the lines without one, but for a 接龙's heading.
 
-    Raises `Refused` if there are too many lines, or none with a number.
+    Raises `Refused` if there are too many, or no number.
     """
-    texts = [" ".join(text.split()) for text in normalize("NFKC", pasted).splitlines() if text.strip()]
+    texts = [
+        text
+        for row in _LOST_BREAK.sub("\n", normalize("NFKC", pasted)).splitlines()
+        if (text := clean_line(row))
+    ]
     require(len(texts) <= MOST_LINES, TOO_MANY_LINES, most=MOST_LINES)
-    lines = [_read_line(text[:LONGEST_LINE]) for text in dict.fromkeys(texts) if text != _HEADING]
+    lines = [line for entry in dict.fromkeys(_join_entries(texts)) for line in _read_entry(entry)]
+    require(len(lines) <= MOST_LINES, TOO_MANY_LINES, most=MOST_LINES)
     require(any(line.number for line in lines), NO_NUMBER)
     return lines
 
 
-def _read_line(text: str) -> ChatLine:
-    numbers = list(_NUMBER.finditer(text)) or list(_SPACED_NUMBER.finditer(text))
-    if not numbers:
-        return ChatLine(text, "", text)
-    start, end = numbers[-1].span(1)
-    return ChatLine(text, re.sub("[ -]", "", text[start:end]), to_simplified(text[:start] + text[end:]))
+def _join_entries(texts: list[str]) -> list[str]:
+    """Drop headings, and join a line to the one before if that only began its entry, as a nickname does."""
+    entries: list[str] = []
+    in_heading = is_open = False
+    for text in texts:
+        is_numbered = bool(_NUMBERING.match(text))
+        has_number = bool(_read_entry(text)[0].number)
+        in_heading = text.startswith(_HEADINGS) or (in_heading and not is_numbered)
+        if in_heading and not has_number:
+            is_open = False
+        elif is_open and not is_numbered:
+            entries[-1] += f" {text}"
+            is_open = not has_number
+        else:
+            entries.append(text)
+            is_open = not has_number and (is_numbered or text.endswith(":"))
+    return entries
 
 
-def _build_name_pattern(name: str) -> re.Pattern[str]:
-    letters = r"\s*".join(map(re.escape, "".join(to_simplified(normalize("NFKC", name)).split())))
-    return re.compile(rf"(?<![^\W\d_]){letters}(?![^\W\d_])", re.IGNORECASE)
-
-
-def names_applicant(line: ChatLine, name: str) -> bool:
-    """Return whether a line gives this whole name: 张明华's line does not name 张明."""
-    return bool(_build_name_pattern(name).search(line.words))
-
-
-def is_plain(line: ChatLine, name: str, flat: str) -> bool:
-    """Return whether a line holds only numbering, the name, the flat and the ready line's own words.
-
-    Anything more, such as a second name, suggests that somebody else sent it.
-    """
-    rest = _build_name_pattern(name).sub(" ", _NUMBERING.sub("", line.words), count=1)
-    rest, own_flat = (_OWN_WORDS.sub(" ", text).strip() for text in (rest, to_simplified(flat)))
-    return not rest or folded(rest) == folded(own_flat)
+def _read_entry(entry: str) -> list[ChatLine]:
+    numbering = _NUMBERING.match(entry)
+    rest = _ADDRESS.sub(" ", to_simplified(entry[numbering.end() if numbering else 0 :]))
+    numbers = list(_NUMBER.finditer(rest)) or list(filter(None, [_RETYPED_NUMBER.match(rest)]))
+    shown = entry[:LONGEST_LINE]
+    lines = []
+    words = ""
+    position = 0
+    for number in numbers:
+        start, end = number.span(number.lastindex or 0)
+        said = rest[position:start] + (f" {rest[end:]}" if number is numbers[-1] else "")
+        words = f"{words[:LONGEST_LINE]} {said[:LONGEST_LINE]}".strip()
+        lines.append(ChatLine(shown, re.sub("[ -]", "", rest[start:end]), words))
+        position = end
+    return lines or [ChatLine(shown, "", shown)]

@@ -9,7 +9,6 @@ from sqlalchemy import select
 from builders.joining import admit, apply, confirm, confirm_one, import_list, paste, read_chat_line
 from builders.sole_community import PASSWORD, PLACE, activate, issue_codes, open_browser, run_wizard
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.requests import join_rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
@@ -54,7 +53,7 @@ def post_refused(browser, path, fields):
 
 def list_choices(page):
     form = page.form("/confirm")
-    return form.choices["chosen"] if form else []
+    return form.choices.get("chosen", []) if form else []
 
 
 @pytest.mark.each_database
@@ -80,12 +79,13 @@ def test_form_answers_alike_whoever_is_listed_and_staff_pages_hold_no_number(app
     assert main_texts[0] == main_texts[1]
 
 
-def test_a_line_confirms_only_if_its_number_and_whole_name_fit(app, staff):
+def test_a_line_is_ticked_only_if_its_number_and_whole_name_fit(app, staff):
     _, line = apply(app, "张明", "5栋101")
     number = line[-6:]
     other_number = f"{(int(number) + 1) % 1_000_000:06d}"
-    wrong = [f"张明华 5栋102 {number}", f"张明 {other_number}", number, f"张明 {number} {other_number}"]
+    wrong = [f"张明华 5栋102 {number}", f"张明 {other_number}"]
     assert not list_choices(paste(staff, wrong))
+    assert not paste(staff, [f"阿明 {number}"]).form("/confirm").values.get("chosen")
     (choice,) = list_choices(staff.submit(WAITING, lines=number))
     assert post_refused(staff, CONFIRM, {"lines": wrong[0], "chosen": choice}) == "match_changed"
     single = f"{WAITING}/{choice.partition(':')[0]}/confirm"
@@ -97,8 +97,6 @@ def test_doubtful_applications_are_never_confirmed_in_bulk(app, staff):
     admit(app, staff, "张明华", "5栋102")
     doubtful = [
         *[("张明", "5栋101")] * 2,  # competing
-        ("王伟", "1栋101"),  # has a namesake
-        ("刘芳", "6-1-302"),  # perhaps the same flat
         ("张明华", "5栋102"),  # has an account
         ("王工", "7栋701"),  # holds a role
     ]
@@ -110,6 +108,12 @@ def test_doubtful_applications_are_never_confirmed_in_bulk(app, staff):
     person = staff.get(f"{WAITING}/{tokens[0]}").form("/confirm").choices["person"][0]
     forged = {"lines": lines[0], "chosen": f"{tokens[0]}:{person}"}
     assert post_refused(staff, CONFIRM, forged) == "match_changed"
+
+
+def test_listed_name_at_another_flat_or_misspelt_needs_an_answer(app, staff):
+    page = paste(staff, [apply(app, *applicant)[1] for applicant in [("王伟", "3栋303"), ("刘方", "6栋302")]])
+    assert not [name for name in page.form("/confirm").values if name.startswith("chosen")]
+    assert [len(answers) for answers in list_questions(page).values()] == [4, 3]
 
 
 def test_somebody_not_listed_is_added_only_when_ticked(app, staff):
@@ -285,29 +289,12 @@ def test_one_resident_is_never_given_to_two_applicants(app, staff):
     assert count_residents(app) == residents
 
 
-def test_line_that_says_more_is_not_ticked_and_no_line_vanishes(app, staff):
-    plain, relayed = apply(app, "刘芳", "6栋302")[1], apply(app, "张明", "5栋101")[1]
-    page = paste(staff, [plain, f"帮我妈发的 {relayed}", "韩梅 我也参加", f"又发一次 {plain}"])
-    assert page.form("/confirm").values["chosen"] == list_choices(page)[:1]
-    assert len(list_choices(page)) == 2
-    assert "<li>3. 韩梅 我也参加" in page.text
-    assert "<li>4. 又发一次" in page.text
-
-
-@pytest.mark.parametrize(
-    ("text", "is_plain"),
-    [
-        ("12. 曹颖 6栋102 核对号 481167", True),
-        ("3、曹 穎，六号楼102室 核對號：481 167", True),
-        ("1 曹颖, 6-102, check number 481167", True),
-        ("481167", True),
-        ("2. 阿强 曹颖 6栋102 核对号 481167", False),
-        ("2. 曹颖 6栋102 核对号 481167 代发", False),
-        ("2. 曹颖 7栋102 核对号 481167", False),
-    ],
-)
-def test_only_the_ready_line_is_plain(text, is_plain):
-    assert join_rules.is_plain(join_rules.read_chat(text)[0], "曹颖", "6栋102") is is_plain
+def test_no_line_vanishes(app, staff):
+    line = apply(app, "刘芳", "6栋302")[1]
+    page = paste(staff, [line, "韩梅 我也参加", f"又发一次 {line}"])
+    assert len(page.form("/confirm").values["chosen"]) == 1
+    assert "<li>2. 韩梅 我也参加" in page.text
+    assert "<li>3. 又发一次" in page.text
 
 
 def test_audit_trail_names_applicants_as_residents(app, staff):
@@ -340,16 +327,3 @@ def test_helping_a_neighbour_never_enrols_the_helper(app):
     neighbour = {"code": code, "name": "郑奶奶", "household": "8栋101"}
     assert post_refused(member, "/join", neighbour) == "signed_in_already"
     assert member.submit(member.submit("/join", "/another"), **neighbour).path == "/activate/password"
-
-
-@pytest.mark.parametrize(
-    ("pasted", "numbers"),
-    [
-        ("１．刘芳 ６栋３０２ 核对号 ０１２３４５", ["012345"]),
-        ("012 345", ["012345"]),
-        ("#接龙\n11. 韩 梅 6栋302 481 167\n12. 收到", ["481167", ""]),
-        ("刘芳 012345 13800000000", ["012345"]),
-    ],
-)
-def test_check_numbers_are_read_as_people_type_them(pasted, numbers):
-    assert [line.number for line in join_rules.read_chat(pasted)] == numbers

@@ -1,0 +1,85 @@
+"""What a chat line says beside its check number. A nickname proves nothing, but may show that a neighbour sent it."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from micro_projects.community.people.roll.flat_rules import FlatIndex, FlatMatch, compare_flats
+from micro_projects.kernel.chinese import to_simplified
+from micro_projects.kernel.rare_characters import fold_letters
+
+_PART = "(?:[A-Z]?[0-9]+|(?<![A-Z])[A-Z](?![A-Z])|[零〇一二三四五六七八九十]+)"  # zh only
+_JOINT = "(?:(?:号楼|单元|[栋幢座楼期区弄巷号门层#]) ?|[-_/.·—~])"  # zh only
+_WRITTEN_FLAT = re.compile(f"{_PART}(?:{_JOINT}{_PART}){{0,4}}")
+_ENDS_IN_DOOR = re.compile("[^0-9][0-9]{3,4}$")
+_CHINESE_WORD = re.compile(r"[^\W\d_A-Za-z]{2,}")
+_MENTION = re.compile(r"(?<!\S)@\S+")
+_LONGEST_NAME = 6
+
+
+@dataclass(frozen=True, slots=True)
+class Sender:
+    """What a line's words show about the applicant whose number it gives."""
+
+    gives_name: bool = True
+    other_home: str = ""
+    """Another listed flat that the line names, or its resident."""
+
+
+class Directory:
+    """A roll's names and flats, to be looked for in chat lines."""
+
+    def __init__(self, residents: Iterable[tuple[str, str]]) -> None:
+        """Index (name, flat) pairs."""
+        self._homes: defaultdict[str, list[str]] = defaultdict(list)
+        for name, flat in residents:
+            self._homes[_fold_name(name)].append(flat)
+        self._flats = FlatIndex(flat for flats in self._homes.values() for flat in flats)
+
+    def read_sender(self, words: str, name: str, flat: str) -> Sender:
+        """Read a `ChatLine`'s words for an applicant. Whoever lives in the same flat may send it for them."""
+        own_name = _fold_name(name)
+        others = [
+            other
+            for other in self._find_names(words)
+            if other not in own_name and other not in to_simplified(flat)
+        ]
+        for other in others:
+            if own_name in other:  # 张明华's line does not name 张明
+                words = words.replace(other, " ")
+        letters = r"\W*".join(map(re.escape, own_name))
+        gives_name = bool(
+            re.search(f"(?<![a-z]){letters}(?![a-z])" if own_name.isascii() else letters, words.casefold())
+        )
+        strangers = (
+            f"{other} {self._homes[other][0]}"
+            for other in others
+            if all(compare_flats(flat, home) is FlatMatch.DIFFERENT for home in self._homes[other])
+        )
+        return Sender(gives_name, next(strangers, "") or next(self._find_other_flats(words, flat), ""))
+
+    def _find_names(self, words: str) -> Iterator[str]:
+        """Yield the listed names in a text, the longest at each place. Chinese has no spaces to go by."""
+        for word in _CHINESE_WORD.findall(_MENTION.sub(" ", words)):
+            start = 0
+            while start < len(word):
+                parts = (word[start : start + length] for length in range(_LONGEST_NAME, 1, -1))
+                name = next((part for part in parts if len(part) > 1 and part in self._homes), "")
+                if name:
+                    yield name
+                start += len(name) or 1
+
+    def _find_other_flats(self, words: str, own_flat: str) -> Iterator[str]:
+        """Yield listed flats other than the applicant's. A year or a lucky number only resembles one."""
+        for written in _WRITTEN_FLAT.findall(_MENTION.sub(" ", words).upper()):
+            if compare_flats(written, own_flat) is FlatMatch.DIFFERENT:
+                for listed in self._flats.find_alike(written)[:1] if len(written) > 2 else ():
+                    if _ENDS_IN_DOOR.search(written) or compare_flats(written, listed) is FlatMatch.SAME:
+                        yield listed
+
+
+def _fold_name(name: str) -> str:
+    return fold_letters(to_simplified(name))
