@@ -42,6 +42,23 @@ ON_ROLL = Allowed("on_roll")
 THE_CLOCK = Allowed("clock")
 
 
+@dataclass(frozen=True, slots=True)
+class Limit:
+    """The only permissions, and further views, that a sign-in may use. Other public pages treat it as a visitor."""
+
+    refusal: Refusal
+    acts: frozenset[str]
+    endpoints: frozenset[str]
+
+    def admits(self, endpoint: str | None) -> bool:
+        """Return whether the view at this endpoint may be used."""
+        return endpoint in self.endpoints or _find_view_act(endpoint) in self.acts
+
+    def hides_user(self) -> bool:
+        """Return whether the requested view is open to anyone, but must not learn who is signed in."""
+        return TABLE.get(_find_view_act(request.endpoint)) == ANYONE and not self.admits(request.endpoint)
+
+
 def role(*roles: str) -> Allowed:
     """Return a rule that allows holders of any of `roles` in the subject's area or an area above it."""
     return Allowed("role", frozenset(roles))
@@ -130,6 +147,8 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
                 if not current_user.is_authenticated:
                     g.signed_out = True
                     return redirect(_build_sign_in_url())
+                if limit := current_user.limit:
+                    require(limit.admits(request.endpoint), limit.refusal)
                 actor: Actor = current_user.actor
                 require(allowed.who != "role" or actor.roles & allowed.roles, NOT_ALLOWED)
                 require(allowed.who != "on_roll" or actor.rolls, NOT_ON_ROLL)
@@ -146,9 +165,14 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
 
 def get_view_roles() -> frozenset[str]:
     """Return the roles to which the requested view is restricted; empty if it needs none."""
-    view = current_app.view_functions.get(request.endpoint or "")
-    allowed = TABLE[GUARDED[view]] if view and view in GUARDED else ANYONE
+    allowed = TABLE.get(_find_view_act(request.endpoint), ANYONE)
     return allowed.roles if allowed.who == "role" else frozenset()
+
+
+def _find_view_act(endpoint: str | None) -> str:
+    """Return the permission that a view requires, or ""."""
+    view = current_app.view_functions.get(endpoint or "")
+    return GUARDED.get(view, "") if view else ""
 
 
 def _build_sign_in_url() -> str:

@@ -37,6 +37,6 @@ def get_actor() -> Actor:
 
 
 def get_actor_or_none() -> Actor | None:
-    """Return the signed-in user's `Actor`, or None if anonymous."""
+    """Return the signed-in user's `Actor`, or None if anonymous, as a limited phone is on some public pages."""
     user = _get_current_user()
-    return user.actor if user.is_authenticated else None
+    return user.actor if user.is_authenticated and not (user.limit and user.limit.hides_user()) else None

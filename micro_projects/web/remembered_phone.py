@@ -5,41 +5,88 @@ It is separate from the session cookie, so that receipts and codes kept there st
 
 from __future__ import annotations
 
-from datetime import timedelta
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 
 from flask import Response, after_this_request, current_app, request
 from itsdangerous import BadSignature, URLSafeSerializer
 
 LIFE = timedelta(days=365)
+"""How long a phone is remembered after its last use."""
 _COOKIE = "remembered"
+_COOKIE_LIFE = timedelta(days=400)
+"""The most that browsers allow. The cookie outlives the sign-in, so that its expiry can be explained."""
+_STORED = "micro_projects.remembered"
 _SHARED_COOKIE = "shared"
 _SHARED_LIFE = timedelta(days=31)
 
 
+@dataclass(frozen=True, slots=True)
+class PhoneCookie:
+    """A token for each person on a phone, the current person's first."""
+
+    tokens: tuple[str, ...]
+    renewed_at: datetime
+
+    def has_expired(self, now: datetime) -> bool:
+        """Return whether the phone has gone unused for too long."""
+        return now >= self.renewed_at + LIFE
+
+
+def store_tokens(tokens: Sequence[str], now: datetime) -> None:
+    """Store these tokens in this browser for a year from `now`; with none, it remembers nobody."""
+    if not tokens:
+        forget_user()
+        return
+    _store_value(_build_token_signer().dumps([int(now.timestamp()), *tokens]))
+
+
+def read_tokens() -> PhoneCookie | None:
+    """Return the tokens in this browser, or those that this request has stored."""
+    if not (value := _read_value()):
+        return None
+    try:
+        renewed_at, *tokens = _build_token_signer().loads(value)
+    except BadSignature:
+        return None
+    return PhoneCookie(tuple(tokens), datetime.fromtimestamp(renewed_at, UTC))
+
+
 def remember_user(user_id: str) -> None:
-    """Store a Flask-Login id in this browser. The id itself says when it expires."""
-    _set_cookie(_COOKIE, _build_signer().dumps(user_id), LIFE)
+    """Store a Flask-Login id in this browser as 1.4.0 did. The next request exchanges it for a token."""
+    _store_value(_build_signer().dumps(user_id))
 
 
 def read_remembered_user() -> str:
-    """Return the Flask-Login id stored in this browser, or ""."""
-    if _COOKIE not in request.cookies:
+    """Return the Flask-Login id that 1.4.0 stored in this browser, or "". The id itself says when it expires."""
+    if not (value := _read_value()):
         return ""
     try:
-        return str(_build_signer().loads(request.cookies[_COOKIE]))
+        return str(_build_signer().loads(value))
     except BadSignature:
         return ""
 
 
 def forget_user() -> None:
-    """Remove the stored id from this browser."""
-    if _COOKIE in request.cookies:
-        _set_cookie(_COOKIE, "", timedelta(0))
+    """Make this browser remember nobody."""
+    if _read_value():
+        _store_value("")
 
 
-def mark_as_shared() -> None:
-    """Mark this browser as a counter or booth, which remembers nobody until a month after its last such use."""
-    forget_user()
+def _read_value() -> str:
+    return str(request.environ.get(_STORED, request.cookies.get(_COOKIE, "")))
+
+
+def _store_value(value: str) -> None:
+    request.environ[_STORED] = value
+    _set_cookie(_COOKIE, value, _COOKIE_LIFE if value else timedelta(0))
+
+
+def mark_as_shared(*, keep_residents: bool = False) -> None:
+    """Mark this browser as a counter or booth, which remembers nobody new until a month after its last such use."""
+    if not keep_residents:
+        forget_user()
     _set_cookie(_SHARED_COOKIE, "1", _SHARED_LIFE)
 
 
@@ -58,6 +105,14 @@ def _set_cookie(name: str, value: str, life: timedelta) -> None:
         return response
 
 
+def _build_token_signer() -> URLSafeSerializer:
+    """Return the serializer that protects the time of renewal, which therefore needs no write to the database.
+
+    Its key comes from the personal-data key, which a restored site keeps. That key opens nothing without a token.
+    """
+    return URLSafeSerializer(current_app.extensions["vault"].index("cookie", _COOKIE), salt="phone-tokens")
+
+
 def _build_signer() -> URLSafeSerializer:
-    """Return the serializer that signs the stored id."""
+    """Return the serializer that signed the id in 1.4.0."""
     return URLSafeSerializer(str(current_app.secret_key), salt="remembered-phone")

@@ -56,7 +56,7 @@ function forgetSent() {
 
 try {
   forgetSent();
-  for (const form of document.querySelectorAll("form[action$='/sign-out']")) {
+  for (const form of document.querySelectorAll("form[action$='/sign-out'], form[action$='/account/switch']")) {
     form.addEventListener("submit", () => sessionStorage.clear()); // the next person may use the same tab
   }
   for (const form of document.querySelectorAll("form[data-draft]")) {

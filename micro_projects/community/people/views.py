@@ -4,23 +4,31 @@ from __future__ import annotations
 
 from flask import current_app, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from flask_login import current_user
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ChangePassword, SignIn
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.sign_in import sessions, two_step_views
+from micro_projects.community.people.sign_in import phone_limits, sessions, two_step_views
 from micro_projects.community.people.sign_in.phone_queries import list_accounts_by_phone
-from micro_projects.community.people.sign_in.resident_views import ask_for_password
+from micro_projects.community.people.sign_in.resident_views import (
+    ask_for_password,
+    get_phone_limit,
+    lacks_password,
+    sign_out_everybody,
+)
+from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables.cell_types import compact, telephone
+from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
-from micro_projects.web.logout_marker import sign_out_and_redirect
-from micro_projects.web.security import same_site
+from micro_projects.web.security import referring_path, same_site
 from micro_projects.web.transactions import begin_write
+from micro_projects.web.wechat_browser import is_wechat
 
 
 @bp.get("/sign-in")
@@ -34,7 +42,28 @@ def sign_in() -> ResponseReturnValue:
 def _render_sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
-    return render_template("community/people/sign_in.html", form=form, has_sso=has_sso)
+    return render_template(
+        "community/people/sign_in.html",
+        form=form,
+        has_sso=has_sso,
+        needs_no_password=_is_likely_without_password(),
+        next_page=same_site(form.next.data, url_for("front.home")),
+    )
+
+
+def _is_likely_without_password() -> bool:
+    """Return whether to fold the password form away: for a phone that is signed in without one, and for a visitor
+    from a group chat where everybody joins by the link.
+    """
+    if request.method == "POST" or request.args.get("password") or referring_path().startswith("/join"):
+        return False
+    if current_user.is_authenticated:
+        return lacks_password() or get_phone_limit() == phone_limits.SHARED.refusal.code
+    lost = sessions.explain_lost_sign_in()
+    if lost == "role" or remembered_phone.is_shared() or not (lost or is_wechat()):
+        return False
+    communities = place_queries.communities()
+    return bool(communities) and not any(community.needs_id_number for community in communities)
 
 
 @bp.post("/sign-in")
@@ -80,13 +109,21 @@ def sign_out() -> ResponseReturnValue:
     """
     next_page = same_site(request.form.get("next"), url_for("front.home"))
     question = None if request.form.get("anyway") else ask_for_password(next_page)
-    return question or sign_out_and_redirect(next_page)
+    return question or sign_out_everybody(next_page)
 
 
 @bp.route("/account", methods=["GET", "POST"])
 @allow("people.account")
 def account() -> ResponseReturnValue:
-    """Show the user's roles and roll entry, and process the change-password form."""
+    """Show the user's roles and roll entry, and process the change-password form.
+
+    A limited phone gets only its people, and what it can do.
+    """
+    if get_phone_limit():
+        require(request.method != "POST", current_user.limit.refusal)
+        return render_template(
+            "community/people/phone.html", next_page=same_site(request.args.get("next"), "")
+        )
     form = ChangePassword()
     if form.validate_on_submit():
         own_account = db.session.get_one(Account, get_actor().id)

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, delete, select, update
 
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import office_queries, queries
 from micro_projects.community.people.activation import queries as activation_queries
@@ -23,7 +24,9 @@ from micro_projects.community.people.activation.notifications import (
 )
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
+from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.rules import NEW_PHONE_WAIT
+from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -68,7 +71,7 @@ def end_wechat_link(person_id: int) -> None:
 
 def after_new_role(person_id: int, now: datetime) -> None:
     """Cancel a new role holder's activation code or staff-set password if whoever issued it has no authority over
-    the account any more, and notify them. Access that rests on an admitted phone always ends.
+    the account any more, and notify them. A password that was set on an admitted phone always ends.
 
     The caller writes the audit entry.
     """
@@ -76,6 +79,7 @@ def after_new_role(person_id: int, now: datetime) -> None:
     code_ended = _revoke_code_if_unauthorized(person_id, now)
     if rests_on_phone(person_id):
         _clear_password(person_id)
+        _delete_own_contacts(person_id)
         _notify_new_code_needed(person_id, PHONE_ENDED, NEEDS_SLIP, now)
     elif _clear_staff_set_password(person_id, now):
         _notify_new_code_needed(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)
@@ -121,10 +125,27 @@ def _clear_staff_set_password(person_id: int, now: datetime) -> bool:
 
 
 def _clear_password(person_id: int) -> None:
-    """End an account's sign-ins, and make it wait for activation."""
+    """Make an account wait for activation. Its sign-ins end, except on its phones, which are limited from now on."""
     account = db.session.get_one(Account, person_id)
+    for phone_link in (PhoneSignIn, JoinApplication):  # an application signs its phone in on its first return
+        db.session.execute(
+            update(phone_link)
+            .filter_by(person_id=person_id, epoch=account.epoch)
+            .values(epoch=account.epoch + 1)
+        )
     account.password_hash = ""
     account.epoch = account.epoch + 1
+
+
+def _delete_own_contacts(person_id: int) -> None:
+    """Delete the addresses that an admitted phone may have set, so that no activation code is sent there."""
+    for act, kinds in (("delivery.choose", ("mail", "wecom")), ("people.change_phone", ("phone",))):
+        was_set = select(AuditEntry.id).filter_by(person_id=person_id, subject_id=None, act=act).exists()
+        db.session.execute(
+            delete(PersonSecret).where(
+                PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds), was_set
+            )
+        )
 
 
 def _can_still_help(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:

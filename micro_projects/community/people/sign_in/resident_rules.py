@@ -8,7 +8,16 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 NO_PASSWORD = "!"
 """The `password_hash` of an account that is in use, but only on a remembered phone. An empty one is not in use."""
+MOST_ON_PHONE = 4
 
+NO_ROOM = Refusal(
+    "phone_taken",
+    N_("本机已有他人登录。一部手机只能由同一户的最多四人共用。"),
+    N_("请在本人的手机上重新申请；或先退出本机的登录，再打开本页。"),
+)
+NOT_ON_PHONE = Refusal(
+    "not_on_phone", N_("此人在本机的登录已失效。"), N_("请打开群里的链接，重新申请找回账号。"), 403
+)
 HOLDS_ROLE = Refusal(
     "role_needs_slip",
     N_("任职人员的账号不能以这种方式开通或找回。"),

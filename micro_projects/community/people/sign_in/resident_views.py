@@ -2,55 +2,118 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import datetime
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people import actions, hookspecs, queries, rules
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import FirstPassword
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.sign_in import resident_actions, resident_rules, sessions, two_step_views
+from micro_projects.community.people.sign_in import (
+    phones,
+    resident_actions,
+    resident_rules,
+    sessions,
+    two_step_views,
+)
 from micro_projects.community.people.sign_in.resident_queries import has_no_password
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import sign_out_and_redirect
+from micro_projects.web.logout_marker import clear_session_and_redirect, sign_out_and_redirect
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
-_REPLACING = frozenset(
-    f"people.{view}"
-    for view in (
-        *("sign_in", "sign_in_post", "sign_in_by_wechat", "sign_in_by_city"),
-        *("request_sms_code", "activate"),
-    )
-)
-"""Pages that sign somebody else in on this phone."""
 _CHECKING = frozenset({"people.change_phone", "people.two_step"})
 """Pages that ask for the current password."""
 
 bp.add_app_template_global(remembered_phone.is_shared, "is_shared_browser")
 bp.add_app_template_global(sessions.explain_lost_sign_in)
+bp.add_app_template_global(phones.list_people, "list_phone_people")
+
+
+@bp.before_app_request
+def _exchange_old_cookie() -> None:
+    if request.blueprint is not None and not request.path.startswith("/api/"):
+        with suppress(Refused):  # while writes are paused, a later request does it
+            sessions.exchange_old_cookie()
 
 
 def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "") -> None:
-    """Sign a resident in on this phone for a year from `now`, in a fresh session. Call it outside a transaction.
+    """Sign a confirmed resident in, in a fresh session, beside the others on this phone. Call it outside a transaction.
 
-    `shown_policy` is the version of the privacy notice that they accepted when applying. Raises `Refused` for a role
-    holder or an account that is not in use.
+    `shown_policy` is the version of the privacy notice that they accepted when applying. A new role holder's phone
+    is limited. Raises `Refused` for an account that is not in use, or unless `phones.has_room_for` them.
     """
-    require(account.closed_at is None and account.password_hash, rules.NO_ACCOUNT)
-    require(not ties([account.person_id], now)[account.person_id].roles, resident_rules.HOLDS_ROLE)
+    is_in_use = account.password_hash or ties([account.person_id], now)[account.person_id].roles
+    require(account.closed_at is None and is_in_use, rules.NO_ACCOUNT)
     two_step_views.start_session(account, remember_from=now, shown_policy=shown_policy)
+
+
+def remember_resident(account: Account, now: datetime, *, shown_policy: str = "") -> bool:
+    """Add a confirmed resident to this phone, and sign them in if nobody is; return whether there was room.
+
+    Call it outside a transaction, and redirect afterwards.
+    """
+    if not current_user.is_authenticated:
+        with suppress(Refused):
+            sign_in_resident(account, now, shown_policy=shown_policy)
+            return True
+        return False
+    epoch = account.epoch
+    with begin_write() as at:
+        members = [member for member in phones.load_phone().members if member.person_id != account.person_id]
+        is_by_phone = current_user.until and phones.load_phone().current in members
+        actor = queries.signed_in(account.person_id, epoch, at)
+        if not (actor and is_by_phone and phones.fits_beside(members, actor.id)):
+            return False
+        tokens = [*phones.keep_only(members), phones.issue_token(actor.id, epoch)]
+        actions.record_sign_in(actor, at)
+        hookspecs.settle_policy(actor, shown_policy, at)
+    remembered_phone.store_tokens(tokens, at)
+    session.pop(two_step_views.SIGNED_IN_AT, None)
+    sessions.resume_remembered()
+    return True
+
+
+@bp.post("/account/switch")
+@allow("people.sign_in")
+def switch_person() -> ResponseReturnValue:
+    """Hand a household's phone to another of its people, leaving them nothing of the last one's session."""
+    members = {str(member.person_id): member for member in phones.load_phone().members if member.token}
+    member = require_found(members.get(request.form.get("person", "")), resident_rules.NOT_ON_PHONE)
+    phones.make_current(member)
+    return clear_session_and_redirect(same_site(request.form.get("next"), url_for("front.home")))
+
+
+def sign_out_everybody(next_page: str) -> Response:
+    """Sign out. If the phone remembers the user, it forgets all its people, and copies of its cookie stop working."""
+    if current_user.is_authenticated and current_user.until:
+        with suppress(Refused), begin_write():  # signing out must work even while writes are paused
+            phones.keep_only([])
+    return sign_out_and_redirect(next_page)
+
+
+@bp.app_template_global()
+def get_phone_limit() -> str:
+    """Return the refusal code of the signed-in phone's limit, or ""."""
+    return current_user.limit.refusal.code if current_user.is_authenticated and current_user.limit else ""
+
+
+@bp.app_template_global()
+def get_own_name() -> str:
+    """Return the signed-in user's full name, for their own eyes."""
+    return queries.secret(get_actor().id, "name") or get_actor().name
 
 
 @bp.app_template_global()
@@ -63,8 +126,11 @@ def lacks_password() -> bool:
 def ask_for_password(next_page: str, *, leaving: bool = True) -> Response | None:
     """Return a redirect to the password page if the signed-in user has no password, else None.
 
-    With `leaving`, they are signed out there before going on to `next_page`.
+    With `leaving`, they are signed out there before going on to `next_page`. A limited phone sets no password, so it
+    is only warned.
     """
+    if get_phone_limit():
+        return redirect(url_for("people.account", next=next_page, leaving=1), 303) if leaving else None
     if not lacks_password():
         return None
     return redirect(url_for("people.set_password", next=next_page, leaving=1 if leaving else None), 303)
@@ -72,10 +138,10 @@ def ask_for_password(next_page: str, *, leaving: bool = True) -> Response | None
 
 @bp.before_request
 def _ask_for_password_first() -> Response | None:
-    """Ask for a password before a page that needs one, or that would lock the signed-in user out."""
-    if request.endpoint not in _REPLACING | _CHECKING:
+    """Ask for a password before a page that needs one."""
+    if request.endpoint not in _CHECKING:
         return None
-    return ask_for_password(request.full_path.rstrip("?"), leaving=request.endpoint in _REPLACING)
+    return ask_for_password(request.full_path.rstrip("?"), leaving=False)
 
 
 @bp.route("/account/password", methods=["GET", "POST"])

@@ -16,12 +16,19 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import SetUpTwoStep, SignInCode, StopTwoStep
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, compute_wait_minutes
-from micro_projects.community.people.sign_in import staff_limits, two_step_actions, two_step_rules
+from micro_projects.community.people.sign_in import (
+    phones,
+    resident_rules,
+    staff_limits,
+    two_step_actions,
+    two_step_rules,
+)
 from micro_projects.community.people.sign_in.sessions import POLICY_DUE as POLICY_DUE
-from micro_projects.community.people.sign_in.sessions import SignedIn, enter_session
+from micro_projects.community.people.sign_in.sessions import SignedIn, enter_phone_session, enter_session
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hostnames import readable
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now, real_now
@@ -90,6 +97,8 @@ def complete_sign_in(account: Account, next_page: str, two_steps: int | None = N
     signed_in = start_session(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
+    if signed_in.limit:
+        return redirect(same_site(next_page, url_for("front.home")), 303)
     start_page = next(
         filter(None, people_hookspecs.suggest_start_page.emit(signed_in.actor)), url_for("front.desk")
     )
@@ -105,31 +114,58 @@ def start_session(
 ) -> SignedIn:
     """Audit the sign-in, start a fresh session and return its user.
 
-    `two_steps` is the Unix time of code verification. A resident is remembered for a year from `remember_from`, or
-    from now if their sign-in form asked for it; role holders, counters and booths never are.
+    `two_steps` is the Unix time of code verification. `remember_from` is given for a resident whom staff confirmed;
+    anybody else is remembered if their sign-in form asked for it and they hold no role.
     """
+    epoch = account.epoch  # a recovery while this waits for the lock must end this sign-in too
     with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
+        require(account.epoch == epoch, WRONG_SIGN_IN)
+        tokens, is_remembered = _settle_phone(actor, account, is_confirmed=remember_from is not None)
         actions.record_sign_in(actor, at)
         is_policy_due = people_hookspecs.settle_policy(
             actor, _get_shown_policy() if shown_policy is None else shown_policy, at
         )
-    until = None
-    if (remember_from or _asks_to_be_remembered()) and not (actor.holdings or remembered_phone.is_shared()):
-        until = int(((remember_from or at) + remembered_phone.LIFE).timestamp())
     session.clear()
     if is_policy_due:
         session[POLICY_DUE] = True
-    signed_in = SignedIn(actor, account.epoch, two_steps, until)
-    enter_session(signed_in)
-    staff_limits.note_activity(actor)
+    remembered_phone.store_tokens(tokens, at)
+    if is_remembered:
+        member = phones.load_phone().current
+        signed_in = require_found(enter_phone_session(member) if member else None, WRONG_SIGN_IN)
+    else:
+        signed_in = SignedIn(actor, epoch, two_steps)
+        enter_session(signed_in)
+        staff_limits.note_activity(actor)
     notes = get_security_notes()
     notes.account = account.person_id
     notes.signed_in = True
-    if current_app.extensions["settings"].wechat_app:
+    if current_app.extensions["settings"].wechat_app and not signed_in.limit:
         session[SIGNED_IN_AT] = int(at.timestamp())
     return signed_in
+
+
+def _settle_phone(actor: Actor, account: Account, *, is_confirmed: bool) -> tuple[list[str], bool]:
+    """Decide whom this phone remembers after a sign-in; return their tokens, and whether the first is the actor's.
+
+    Raises `Refused` if somebody whom staff confirmed does not fit, or would get a role without a password.
+    """
+    staying = phones.list_staying(actor.id, by_password=not is_confirmed)
+    fits = phones.fits_beside(staying, actor.id)
+    is_counter = remembered_phone.is_shared() and not staying
+    if is_confirmed:
+        require(fits, resident_rules.NO_ROOM)
+        require(not is_counter or (account.password_hash and not actor.holdings), resident_rules.HOLDS_ROLE)
+    elif actor.holdings:
+        phones.delete_sign_ins(actor.id)  # the password activates the role
+    is_wanted = is_confirmed or (_asks_to_be_remembered() and not actor.holdings)
+    if is_wanted and fits and not is_counter:
+        tokens = phones.keep_only(staying)
+        return [phones.issue_token(actor.id, account.epoch), *tokens], True
+    if staying and not actor.holdings:  # a password session does not take its user off the household's phone
+        staying = list(phones.load_phone().members)
+    return phones.keep_only(staying), False
 
 
 def _asks_to_be_remembered() -> bool:

@@ -1,4 +1,4 @@
-"""Residents stay signed in for a year on their own phone, with or without a password; role holders never do."""
+"""Residents stay signed in for a year on their own phone, with or without a password; no phone carries a role."""
 
 from __future__ import annotations
 
@@ -7,16 +7,23 @@ from datetime import timedelta
 from urllib.parse import urlsplit
 
 import pytest
+from flask import url_for
+from itsdangerous import URLSafeSerializer
+from sqlalchemy import select
 
+from builders.phones import admit_phone, close_browser, open_with_cookie, read_cookie
+from micro_projects.community.messaging.actions import save_preferences
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation.queries import last_code, without_password
 from micro_projects.community.people.sign_in import resident_actions
+from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
-from micro_projects.community.people.sign_in.resident_views import sign_in_resident
 from micro_projects.community.places import queries as place_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web import remembered_phone
 from micro_projects.web.context import now
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -34,11 +41,6 @@ def sign_in(client, login="resident01", password=PASSWORD, remember="y"):
     return client.post("/sign-in", data={"login": login, "password": password, "remember": remember})
 
 
-def close_browser(client):
-    assert client.get_cookie("login", get_host(client)).expires is None
-    client.delete_cookie("login", domain=get_host(client))
-
-
 def is_signed_in(client):
     return client.get("/account").status_code == 200
 
@@ -49,32 +51,64 @@ def grant_role(person_id):
         actions.add_role_holding(CLOCK_ACTOR, place.id, person_id, "moderator", at.date(), None, at)
 
 
-def admit(app, person_id):
-    """Return the phone of a resident whom staff have just confirmed."""
-    phone = app.test_client()
-    with app.app_context(), app.test_request_context():
-        with begin_write() as at:
-            account = resident_actions.open_without_password(person_id, at)
-        sign_in_resident(account, now())
-        response = app.process_response(app.response_class())
-    [cookie] = [line for line in response.headers.getlist("Set-Cookie") if line.startswith("remembered=")]
-    phone.set_cookie("remembered", cookie.split(";")[0].partition("=")[2], domain=get_host(phone))
-    return phone
-
-
 @pytest.fixture
 def resident_id(inside):
     return queries.account("resident01").person_id
 
 
-def test_resident_is_remembered_for_a_year_by_the_applications_clock(client, clock):
+@pytest.mark.essential
+def test_year_starts_again_with_each_use_and_its_end_is_explained(client, clock):
     sign_in(client)
-    assert client.get_cookie("remembered", get_host(client)).max_age == 365 * 24 * 3600
-    close_browser(client)
-    clock.forward(timedelta(days=364))
-    assert is_signed_in(client)
-    clock.forward(timedelta(days=1))
+    assert client.get_cookie("remembered", get_host(client)).max_age == 400 * 24 * 3600
+    for _visit in range(2):
+        clock.forward(timedelta(days=364))
+        assert is_signed_in(client)
+    clock.forward(timedelta(days=365))
     assert not is_signed_in(client)
+    assert "登录已过期" in client.get("/").text
+
+
+@pytest.mark.essential
+@pytest.mark.each_database
+def test_phone_needs_no_secret_key_and_the_stored_hash_opens_nothing(inside, resident_id, monkeypatch):
+    cookie = read_cookie(admit_phone(inside, resident_id))
+    monkeypatch.setattr(inside, "secret_key", "the key of a restored site")
+    assert is_signed_in(open_with_cookie(inside, cookie))
+    stored = db.session.scalars(select(PhoneSignIn)).one()
+    with inside.test_request_context():  # a backup's reader has the database and the personal-data key
+        remembered_phone.store_tokens([stored.token_hash.hex(), stored.phone.hex()], now())
+        forged = inside.process_response(inside.response_class()).headers["Set-Cookie"]
+    assert not is_signed_in(open_with_cookie(inside, forged.split(";")[0].partition("=")[2]))
+
+
+def make_old_cookie(app, days_left=30):
+    """Return resident01's cookie as 1.4.0 wrote it."""
+    account = queries.account("resident01")
+    until = int((now() + timedelta(days=days_left)).timestamp())
+    signer = URLSafeSerializer(app.secret_key, salt="remembered-phone")
+    return signer.dumps(f"{account.person_id}:{account.epoch}::{until}")
+
+
+def test_old_cookie_is_exchanged_on_first_use(inside, clock, monkeypatch):
+    phone = open_with_cookie(inside, make_old_cookie(inside))
+    assert is_signed_in(phone)
+    monkeypatch.setattr(inside, "secret_key", "the key of a restored site")
+    clock.forward(timedelta(days=300))
+    assert is_signed_in(phone)
+
+
+def test_old_cookie_is_not_exchanged_once_it_has_expired_or_was_ended(inside, resident_id):
+    expired = open_with_cookie(inside, make_old_cookie(inside, days_left=-1))
+    assert not is_signed_in(expired)
+    assert "登录已过期" in expired.get("/").text
+    ended = open_with_cookie(inside, make_old_cookie(inside))
+    admit_phone(inside, resident_id)
+    assert not is_signed_in(ended)
+
+
+@pytest.mark.parametrize("cookie", ["x", "WzFd.x", "..", "中"])
+def test_damaged_cookie_is_a_visitor(app, cookie):
+    assert not is_signed_in(open_with_cookie(app, cookie))
 
 
 @pytest.mark.parametrize(("login", "remember"), [("resident01", ""), ("worker1", "y")])
@@ -97,8 +131,10 @@ def test_counter_remembers_no_resident(client):
 
 def test_signing_out_forgets_the_resident(client):
     sign_in(client)
+    copy = open_with_cookie(client.application, read_cookie(client))
     client.post("/sign-out")
     assert not is_signed_in(client)
+    assert not is_signed_in(copy)
 
 
 def test_api_ignores_a_remembered_phone(client):
@@ -110,24 +146,30 @@ def test_ending_other_sign_ins_keeps_only_this_phone(app, client):
     lost_phone = app.test_client()
     sign_in(lost_phone)
     sign_in(client)
+    copy = open_with_cookie(app, read_cookie(client))
     client.post("/account/sign-ins/end")
+    assert not is_signed_in(copy)
     close_browser(client)
     assert is_signed_in(client)
     assert not is_signed_in(lost_phone)
 
 
-def test_remembered_phone_does_not_gain_a_role(client, resident_id):
+@pytest.mark.essential
+def test_remembered_phone_gains_a_role_only_by_the_password_which_ends_other_phones(app, client, resident_id):
+    other_phone = app.test_client()
+    sign_in(other_phone)
     sign_in(client)
     grant_role(resident_id)
-    assert not is_signed_in(client)
-    assert "本机不再保持登录" in client.get("/sign-in").text
+    assert client.get("/desk").refusal == "role_not_activated"
     sign_in(client)
-    assert is_signed_in(client)
+    assert client.get("/desk").status_code == 200
+    assert not is_signed_in(other_phone)
+    assert "本机不再保持登录" in other_phone.get("/sign-in").text
 
 
 def test_recovery_ends_earlier_sign_ins_and_the_password(inside, client, resident_id):
     sign_in(client)
-    assert is_signed_in(admit(inside, resident_id))
+    assert is_signed_in(admit_phone(inside, resident_id))
     assert not is_signed_in(client)
     assert sign_in(client).status_code == 422
     assert sign_in(client, password="!").status_code == 422
@@ -144,13 +186,13 @@ def test_ended_sign_in_cannot_renew_itself(resident_id):
 
 def test_role_holder_cannot_be_admitted_without_a_password(inside):
     with pytest.raises(Refused) as refusal:
-        admit(inside, queries.account("worker1").person_id)
+        admit_phone(inside, queries.account("worker1").person_id)
     assert refusal.value.refusal.code == "role_needs_slip"
 
 
 def test_password_is_asked_for_before_it_is_needed(inside, resident_id):
-    phone = admit(inside, resident_id)
-    for path in ("/sign-in", "/activate", "/account/phone", "/account/two-step"):
+    phone = admit_phone(inside, resident_id)
+    for path in ("/account/phone", "/account/two-step"):
         assert phone.get(path).location.startswith(f"/account/password?next={path}")
     assert phone.post("/sign-out").location.startswith("/account/password")
     assert is_signed_in(phone)
@@ -159,7 +201,7 @@ def test_password_is_asked_for_before_it_is_needed(inside, resident_id):
 
 
 def test_resident_signs_in_again_with_their_name_door_and_first_password(inside, resident_id):
-    phone = admit(inside, resident_id)
+    phone = admit_phone(inside, resident_id)
     name = queries.secret(resident_id, "name")
     page = phone.post("/sign-out").location
     login = re.search(f'value="({name}[0-9]+)"', phone.get(page).text)[1]
@@ -179,12 +221,14 @@ def test_first_password_form_cannot_replace_a_password(client):
 
 @pytest.mark.parametrize("sets_password", [False, True])
 def test_admitted_resident_needs_a_slip_for_a_role(inside, resident_id, sets_password):
-    phone = admit(inside, resident_id)
+    phone = admit_phone(inside, resident_id)
     if sets_password:
         phone.post("/account/password", data={"login": "resident01", "password": NEW_PASSWORD})
     assert is_signed_in(phone)
     grant_role(resident_id)
-    assert not is_signed_in(phone)
+    assert is_signed_in(phone)
+    assert phone.post("/account/password", data={"password": NEW_PASSWORD}).refusal == "role_not_activated"
+    assert sign_in(inside.test_client(), password=NEW_PASSWORD).status_code == 422
     assert without_password([resident_id]) == [resident_id]
     with begin_write() as at:
         place = place_queries.community("FT-LH")
@@ -194,3 +238,31 @@ def test_admitted_resident_needs_a_slip_for_a_role(inside, resident_id, sets_pas
         slip_id = last_code(resident_id).id
         activation_actions.activate(CLOCK_ACTOR, slip_id, "", actions.hash_password(PASSWORD), at)
     assert not rests_on_phone(resident_id)
+    assert not is_signed_in(phone)
+
+
+@pytest.mark.essential
+def test_address_set_on_an_admitted_phone_gets_no_activation_code_for_a_role(inside, resident_id):
+    admit_phone(inside, resident_id)
+    with begin_write() as at:
+        save_preferences(queries.actor(resident_id, at), "", 0, "", at, mail="impostor@example.org")
+    assert queries.secret(resident_id, "mail")
+    grant_role(resident_id)
+    assert not queries.secret(resident_id, "mail")
+
+
+def test_resident_without_a_password_is_offered_one_before_a_download_leaves_wechat(inside, resident_id):
+    phone = admit_phone(inside, resident_id)
+    with inside.test_request_context():
+        download = url_for("front.own_data_file")
+    page = phone.get(download, headers={"User-Agent": "MicroMessenger/8", "Accept": "text/html"}).text
+    assert f"/account/password?next={download}" in page
+
+
+def test_sign_in_page_leads_a_remembered_resident_on_instead_of_asking_for_a_password(inside, resident_id):
+    page = admit_phone(inside, resident_id).get("/sign-in?next=/help").text
+    assert (
+        page.index('href="/help">本机已登录')
+        < page.index("<summary>使用密码登录")
+        < page.index('name="password"')
+    )

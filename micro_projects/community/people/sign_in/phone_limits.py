@@ -1,0 +1,58 @@
+"""What a household's phone, and a new role holder's, may do. Anything that is not listed here is refused."""
+
+from __future__ import annotations
+
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.web.access import Limit
+
+_TAKING_PART = frozenset(
+    {
+        *("people.sign_in", "people.sign_out", "people.activate", "people.register", "people.accept_policy"),
+        *("front.read", "front.preferences", "site.read", "cycle.read", "notice.read", "places.map"),
+        *("proposal.read", "proposal.second", "proposal.read_draft", "proposal.draft", "proposal.edit"),
+        *("proposal.show_similar", "proposal.set_point", "proposal.add_photo", "proposal.remove_photo"),
+        *("proposal.submit", "proposal.correct", "proposal.withdraw", "proposal.carry"),
+        *("deliberation.read", "deliberation.comment", "deliberation.revise"),
+        *("round.read", "round.mine", "ballot.cast", "evaluation.read", "evaluation.answer"),
+    }
+)
+_PUBLIC_LIFE = frozenset(
+    {
+        *("council.read", "session.read", "forum.read", "viewpoint.read", "project.read", "oversight.read"),
+        *("disclosure.read", "lot.read", "funds.read", "reports.read", "audits.read", "library.read"),
+        *("list.read", "list.rate", "library.copy", "proposal.appeal", "notice.tell_down", "sample.answer"),
+        *("deliberation.ask", "deliberation.answer", "deliberation.amend"),
+        *("deliberation.merge", "deliberation.answer_merge", "deliberation.plan_visit"),
+        *("deliberation.join_visit", "deliberation.leave_visit"),
+        *("deliberation.report_visit", "deliberation.cancel_visit"),
+        *("conversation.answer", "conversation.say", "argument.write", "argument.mark", "forum.sign_up"),
+        *("observer.sign_up", "observer.cancel", "requirement.start", "requirement.sign"),
+        *("project.join_activity", "project.say_impression", "supervision.consent", "supervision.withdraw"),
+        *("letters.follow", "letters.unfollow", "people.roll_check"),
+    }
+)
+_ENDPOINTS = frozenset({"people.account", "files.photo"})
+"""The account page shows only who is on the phone. A draft's photos are its author's own files."""
+
+SHARED = Limit(
+    Refusal(
+        "shared_phone",
+        N_("本机由家人共用，不能查看或办理保密事项，也不能设置密码、更改账号。"),
+        N_(
+            "请到社区服务窗口办理，或在您自己的手机上打开群里的链接、找回账号。已有密码的，也可以用密码登录，不勾选“保持登录”。"
+        ),
+        403,
+    ),
+    _TAKING_PART | _PUBLIC_LIFE,
+    _ENDPOINTS,
+)
+NEW_ROLE = Limit(
+    Refusal(
+        "role_not_activated",
+        N_("您已担任职务。激活前，本机只能附议、评论、提案、投票和评价。"),
+        N_("请向管理员领取激活单，设置密码。此前用激活单设置过密码的，请用密码登录。"),
+        403,
+    ),
+    _TAKING_PART,
+    _ENDPOINTS,
+)
