@@ -1,0 +1,78 @@
+"""On a household's phone every page names the voter, and nothing of one voter is left for the next."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from builders.phones import admit_phone
+from micro_projects.community.people import actions, queries
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.voting.rounds.queries import get_voter_status
+from micro_projects.web.transactions import begin_write
+from support.voting import VotingScenario
+
+pytestmark = pytest.mark.essential
+
+BROWSER = {"Accept": "text/html"}
+
+
+def read_voter(page: str) -> str:
+    return re.search(r"投票人：\s*<strong[^>]*>(.*?)</strong>", page)[1]
+
+
+def read_ballot_key(page: str) -> str:
+    return re.search(r'data-ballot-key="(\w+)"', page)[1]
+
+
+def test_husband_gets_his_own_ballot_and_not_his_wifes_receipt(app, voting: VotingScenario) -> None:
+    husband, wife = (queries.account(login).person_id for login in ("resident01", "resident02"))
+    phone = admit_phone(app, husband, wife)
+    url = f"/rounds/{voting.round.code}"
+    ballot = {"choices": voting.codes[:2]}
+    her_ballot = phone.get(f"{url}/vote").text
+    pages = [
+        her_ballot,
+        phone.get(url).text,
+        phone.post(f"{url}/vote", data=ballot | {"do": "compare"}).text,
+        phone.post(f"{url}/vote", data=ballot).text,
+        phone.post(f"{url}/ballot", data=ballot, headers=BROWSER, follow_redirects=True).text,
+        phone.get(f"{url}/recorded").text,
+    ]
+    assert {read_voter(page) for page in pages} == {queries.secret(wife, "name")}
+    assert all("可以用这里每个人的名义投票" in page for page in pages)
+    assert "您的回执码" in phone.get(f"{url}/ballot").text
+
+    data = {"person": husband, "next": f"{url}/vote"}
+    his_ballot = phone.post("/account/switch", data=data, follow_redirects=True).text
+    assert read_voter(his_ballot) == queries.secret(husband, "name")
+    assert not get_voter_status(voting.round.id, husband).channel
+    phone.post(f"{url}/ballot", data=ballot, headers=BROWSER)
+    assert all(get_voter_status(voting.round.id, voter).channel == "web" for voter in (husband, wife))
+
+    phone.post("/account/switch", data={"person": wife})
+    assert phone.get(f"{url}/ballot").location == f"{url}/recorded"
+    assert read_ballot_key(phone.get(f"{url}/vote").text) != read_ballot_key(her_ballot)
+
+
+def test_form_left_open_before_a_switch_casts_nothing(app, voting: VotingScenario, monkeypatch) -> None:
+    husband, wife = (queries.account(login).person_id for login in ("resident01", "resident02"))
+    phone = admit_phone(app, husband, wife)
+    url = f"/rounds/{voting.round.code}"
+    token = re.search(r'name="csrf_token"[^>]* value="(.*?)"', phone.get(f"{url}/vote").text)[1]
+    monkeypatch.setitem(app.config, "WTF_CSRF_ENABLED", True)
+    assert phone.post("/account/switch", data={"person": husband, "csrf_token": token}).status_code == 303
+    sent = phone.post(f"{url}/ballot", data={"choices": voting.codes[0], "csrf_token": token})
+    assert sent.refusal == "expired_form"
+
+
+def test_new_role_holders_phone_still_votes(app, voting: VotingScenario) -> None:
+    volunteer = queries.account("resident01").person_id
+    phone = admit_phone(app, volunteer)
+    with begin_write() as at:
+        actions.add_role_holding(
+            CLOCK_ACTOR, voting.round.place_id, volunteer, "supervisor", at.date(), None, at
+        )
+    phone.post(f"/rounds/{voting.round.code}/ballot", data={"choices": voting.codes[0]})
+    assert get_voter_status(voting.round.id, volunteer).channel == "web"
