@@ -117,7 +117,7 @@ def list_open_pages(app, phone):
         if not (rule.arguments or rule.rule.startswith("/api/"))
         and TABLE[GUARDED[app.view_functions[rule.endpoint]]].who != "anyone"
         for method in rule.methods & {"GET", "POST"}
-        if phone.open(rule.rule, method=method).refusal not in ("shared_phone", "role_not_activated")
+        if getattr(phone, method.lower())(rule.rule).refusal not in ("shared_phone", "role_not_activated")
     }
 
 
