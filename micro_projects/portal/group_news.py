@@ -45,6 +45,7 @@ _OCCASIONS = {
     "call": ("call", N_("征集提案")),
     "join": ("join", N_("投票前请先加入")),
     "meeting": ("meeting", N_("议事会会议")),
+    "cancelled": ("meeting", N_("议事会会议取消")),
     "vote": ("round", N_("居民投票")),
     "result": ("round", N_("表决结果")),
     "finished": ("proposal", N_("已办成：%(title)s")),
@@ -133,6 +134,12 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
             "meeting",
             CouncilSession.convened_at,
             (CouncilSession.id == SubjectRow.id) & (CouncilSession.state == "convened"),
+            CouncilSession.starts_at > now,
+        ),
+        select_occasion(
+            "cancelled",
+            CouncilSession.state_since,
+            (CouncilSession.id == SubjectRow.id) & (CouncilSession.state == "cancelled"),
             CouncilSession.starts_at > now,
         ),
         select_occasion(

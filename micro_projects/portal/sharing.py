@@ -11,7 +11,7 @@ from flask import current_app, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import WIDTHS
@@ -263,7 +263,14 @@ def _summarize_meeting(code: str, now: datetime) -> ShareContent:
     if session.state == "convened":
         summary = _("议事会将在%(venue)s开会，居民可以旁听。", venue=session.venue)
     address = url_for("council.session", code=code)
-    return _build_share_content(_("议事会会议"), place, summary, address, session.state_since)._replace(
+    content = _build_share_content(_("议事会会议"), place, summary, address, session.state_since)
+    if session.state == "cancelled":
+        summary = _("原定于%(at)s的会议不再举行。", at=moment(session.starts_at))
+        return content._replace(title=_("议事会会议取消"), said=summary)
+    moves = select(AuditEntry.id).where(AuditEntry.subject_id == session.id, AuditEntry.act == "session.move")
+    if session.state == "convened" and db.session.scalar(moves.limit(1)):
+        content = content._replace(title=_("议事会会议改期或改地点"))
+    return content._replace(
         projects=_format_projects(agenda), deadline=_("开会时间：%(at)s", at=moment(session.starts_at))
     )
 

@@ -26,6 +26,18 @@ def test_convening_offers_the_meetings_message_and_picture(app, client):
     assert client.get(f"{share_url}.png").mimetype == "image/png"
 
 
+def test_moved_or_cancelled_meeting_says_so_to_the_group(app, client):
+    moderator = run_wizard(app)
+    page = moderator.submit(f"/c/{PLACE}/sessions/new", starts_at="2026-03-09T19:00", venue="活动室").path
+    share_url = f"/pass-on/meeting/{page.rpartition('/')[2]}"
+    assert "改期或改地点" not in client.get(share_url).text
+    moderator.submit(page, "/move", venue="大堂", reason="活动室装修。")
+    assert "改期或改地点" in client.get(share_url).text
+    cancelled = moderator.submit(page, "/cancel", reason="台风。")
+    assert share_url in cancelled.text.partition("群消息和图片已备好")[2].partition("</nav>")[0]
+    assert "原定于2026年3月9日 周一 19:00的会议不再举行" in client.get(share_url).text
+
+
 def test_nothing_is_shared_before_it_exists(app, client):
     run_wizard(app)
     for path in (f"call/{PLACE}-2026", f"join/{PLACE}-2026", "meeting/nothing", "week/nowhere"):
