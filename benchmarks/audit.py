@@ -102,6 +102,7 @@ def measure_pages(app: Flask, code: str) -> str:
     clients = {
         "/": app.test_client(),
         "/audit": signed_in(app, "auditor"),
+        "/audit/grid": signed_in(app, "auditor"),
         from_queue: signed_in(app, "auditor"),
         f"/audit/projects/{code}": signed_in(app, "auditor"),
         f"/projects/{code}/payments/1": signed_in(app, "finance"),
@@ -110,7 +111,8 @@ def measure_pages(app: Flask, code: str) -> str:
     queries = {}
     for run in range(RUNS + 1):
         for url, client in clients.items():
-            if url != from_queue:
+            app.extensions.pop("compliance_reports", None)
+            if url not in (from_queue, "/audit/grid"):
                 app.extensions.pop("peer_comparisons", None)
                 app.extensions.pop("audit_leads", None)
             clients["/"].get("/")  # so that the baseline is measured warm

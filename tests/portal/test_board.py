@@ -84,8 +84,8 @@ def test_staff_see_names_the_public_roles_and_only_the_responsible_a_button(batc
     page = visits.opens("officer", BATCH).html
     assert re.findall(r'class="button act"[^>]*>([^<]+)', page) == ["去办理"]
     assert "我要提案" not in page
-    assert code in visits.sees("officer", f"{BOARD}?part=mine&after=999")
-    assert code not in visits.sees("moderator", f"{BOARD}?part=mine")
+    assert TEXT.title in visits.sees("officer", f"{BOARD}?part=mine&after=999")
+    assert TEXT.title not in visits.sees("moderator", f"{BOARD}?part=mine")
 
 
 def test_batch_page_shows_a_shared_step_once(batch, visits, monkeypatch):
@@ -255,10 +255,11 @@ def test_like_steps_are_one_row_and_the_board_counts_as_the_task_list_does(batch
     batch.begin().seconded()
     batch.seconded(OTHER, "resident02")
     for login, board in (("officer", "/board/FT"), ("worker1", BOARD)):
-        counted = re.search(r"(\d+)</strong>\s*待我办理", visits.opens(login, board).html)[1]
-        assert f"您有 {counted} 项待办" in visits.sees(login, "/desk")
-    for login, path in (("officer", "/desk"), ("moderator", BOARD), ("auditor", BOARD)):
-        assert visits.sees(login, path).count("办理初审（2项）") == 1
+        counted = re.search(r"待我办理\s*<span[^>]*>(\d+)", visits.opens(login, board).html)[1]
+        assert len(re.findall('<li class="task[ "]', visits.opens(login, "/desk").html)) == int(counted)
+    assert visits.sees("officer", "/desk").count("初审提案") == 1
+    for login in ("moderator", "auditor"):
+        assert visits.sees(login, f"{BOARD}?part=open").count("办理初审（2项）") == 1
     assert TEXT.title not in visits.sees("auditor", "/board/FT")
     scope = build_area_scope("", batch.now)
     auditor = batch.as_("auditor")
@@ -280,3 +281,14 @@ def test_finished_task_offers_the_next_and_stays_visible_while_it_waits_for_a_co
     assert "下一项待办" in result.html
     worker.open("/desk")
     assert "下一项待办" not in worker.open(result.path).html
+
+
+def test_grouped_card_leads_to_each_of_its_records_and_shows_no_code(batch, visits):
+    batch.begin()
+    codes = [
+        batch.seconded(replace(TEXT, title=f"第{n}栋加装扶手"), f"resident0{n}").code for n in range(1, 6)
+    ]
+    for path in ("/desk", f"{BOARD}?part=mine", "/board/FT"):
+        html = visits.opens("officer", path).html
+        assert all(f'href="/proposals/{code}/screening"' in html for code in codes)
+        assert "FT-LH" not in visits.sees("officer", path)

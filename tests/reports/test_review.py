@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def find_link(visits, flag, mark):
     """Return the dashboard's link from a flag's first lead, or None if the flag has left the queue."""
     lead = visits.opens("auditor", "/audit").html.partition(f'data-lead="{flag}"')[2]
-    link = re.search(rf'href="([^"]+)"\s*data-{mark}', lead)
+    link = re.search(rf'href="([^"]+)"[^>]*\sdata-{mark}', lead)
     return link and unescape(link[1])
 
 
@@ -103,7 +103,7 @@ def test_payment_lead_fills_in_a_finding_for_the_areas_auditors_only(bank):
     visits = Visits(bank.app, bank.clock)
     review = f"/audit/projects/{bank.code}"
     assert "没有发布记录：提议公开、商议公开、决议公开。" in visits.sees("auditor", "/audit")
-    assert f'<h2><a href="{review}">{bank.project.title}</a>' in visits.opens("auditor", "/audit").html
+    assert f'<h3><a href="{review}">{bank.project.title}</a>' in visits.opens("auditor", "/audit").html
     payment = visits.opens("auditor", review).html.partition('id="payment-1"')[2].partition("</li>")[0]
     assert all(bank.as_(login).name in payment for login in ("worker1", "finance"))
     url = find_link(visits, "hasty", "raise")

@@ -152,7 +152,7 @@ def _appoint_successor(role: str, world: World) -> None:
 def resign_seat(world: World, player: Player, task: Task) -> str:
     """Have a council member resign, which calls for a by-election."""
     member = world.get_player(world.rng.choice(list(filter(world.is_present, world.installation.members))))
-    page = member.follow(member.open("/desk"), "/interests", "/council", "/resign")
+    page = member.follow(member.open("/desk"), "/sessions", "/council", "/resign")
     member.submit(page, "/resign", {"on": world.format_day(1)})  # they may count in today's quorum
     world.get_player(CANDIDATE)
     world.installation.public_names[CANDIDATE] = NAMES[CANDIDATE]

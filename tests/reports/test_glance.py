@@ -1,0 +1,142 @@
+"""The auditor's grid and review strip never tick a step that was not held, or not checked."""
+
+from datetime import timedelta
+
+import pytest
+from lxml import html
+from neighbourhood.problem_reports.test_urgent import Neighbourhood, order_urgent_project
+
+from builders.ledgers import FINISHED, import_rows
+from builders.projects import Works
+from builders.visitors import Visits
+from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.termination import termination_actions
+from micro_projects.reports.compliance import cache, rules
+from micro_projects.reports.compliance.rules import Cell, Check
+from micro_projects.reports.review import mark_rules
+from micro_projects.web.transactions import begin_write
+from support.terms import takes_office
+
+
+def build_cell(note="", **results):
+    return Cell({name: Check(passed, "") for name, passed in results.items()}, "", note=note)
+
+
+@pytest.mark.parametrize(
+    ("cell", "mark", "with_lead"),
+    [
+        (build_cell(done=True, on_time=True), "done", "doubt"),
+        (build_cell(done=True, on_time=False), "late", "late"),
+        (build_cell(on_time=False, posted=False), "fault", "fault"),
+        (build_cell(done=False), "fault", "fault"),
+        (build_cell(done=None), "pending", "doubt"),
+        (build_cell(rules.AWAITS_RATIFICATION), "pending", "doubt"),
+        (build_cell(rules.IMPORTED), "unchecked", "unchecked"),
+        (build_cell(rules.URGENT), "none", "none"),
+    ],
+)
+def test_step_is_marked_by_its_checks_and_leads(cell, mark, with_lead):
+    assert mark_rules.mark_steps([cell, cell], {1}) == [mark, with_lead]
+
+
+def test_project_takes_its_worst_mark_and_any_lead_puts_it_in_doubt():
+    assert mark_rules.mark_project(["late", "fault", "done"], 0) == "fault"
+    assert mark_rules.mark_project(["done", "unchecked"], 0) == "unchecked"
+    assert mark_rules.mark_project(["done", "none"], 1) == "doubt"
+
+
+def read_page(story, path="/audit", login="auditor"):
+    return html.fromstring(Visits(story.app, story.clock).opens(login, path).html)
+
+
+def read_marks(page):
+    """Return the marks of the grid's first project, and the text beside its title."""
+    row = page.xpath("//*[@id='glance']//tbody/tr")[0]
+    return [mark.get("class").rpartition("-")[2] for mark in row.find_class("verdict")], row[0].text_content()
+
+
+def read_strip(story, code):
+    (strip,) = read_page(story, f"/audit/projects/{code}").find_class("cycle-marked")
+    return [step.get("class").split()[1].removeprefix("is-") for step in strip.xpath("ol/li/div")]
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    """Its projects skipped the discussions, so that those have no record."""
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder
+
+
+@pytest.mark.founded
+def test_area_without_projects_has_no_grid(works):
+    assert not read_page(works).find_class("glance")
+    assert Visits(works.app, works.clock).browser("auditor").get("/audit/grid").location == "/audit"
+
+
+@pytest.mark.founded
+def test_imported_project_is_not_checked(works):
+    import_rows(works.as_("officer"), FINISHED)
+    marks, title = read_marks(read_page(works))
+    assert marks[:6] == ["unchecked"] * 6
+    assert rules.IMPORTED in title
+
+
+@pytest.mark.founded
+@pytest.mark.each_database
+def test_missing_steps_are_breaches_and_a_paused_or_terminated_project_says_so(works):
+    works.to_execution()
+    assert read_marks(read_page(works))[0][:6] == ["fault"] * 6
+    assert read_strip(works, works.code) == ["next"] * 6 + ["now"]
+    with begin_write() as now:
+        pause_actions.suspend(
+            works.as_("officer"), works.project, "连日下雨", works.today() + timedelta(9), now
+        )
+    assert "暂停实施" in read_marks(read_page(works))[1]
+    assert read_strip(works, works.code)[6] == "paused"
+    works.terminating()
+    with begin_write() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    assert "已终止" in read_marks(read_page(works))[1]
+    assert read_strip(works, works.code)[6] == "stopped"
+
+
+@pytest.mark.founded
+def test_urgent_projects_first_four_steps_do_not_apply(inside, clock, founded, client):
+    here = Neighbourhood(inside, clock, founded)
+    here.begin()
+    order_urgent_project(here, client)
+    here.pass_days(30)
+    page = read_page(here)
+    marks, title = read_marks(page)
+    assert marks[:5] == ["none"] * 4 + ["pending"]
+    assert "应急项目" in title
+    code = page.xpath("//*[@id='glance']//tbody//a/@href")[0].rpartition("/")[2]
+    assert read_strip(here, code)[:6] == ["skipped"] * 4 + ["next", "past"]
+
+
+@pytest.mark.founded
+@pytest.mark.essential
+def test_large_grid_has_its_own_page_which_only_the_areas_auditors_see(works, monkeypatch):
+    works.born()
+    marks = read_marks(read_page(works))
+    monkeypatch.setattr(cache, "LARGE_REPORT", 1)
+    page = read_page(works)
+    assert not page.xpath("//*[@id='glance']//table")
+    (url,) = page.xpath("//a[@data-loads='glance']/@href")
+    assert read_marks(read_page(works, url)) == marks
+    takes_office(works.founded, "resident50", "auditor", "FT-XM")
+    visits = Visits(works.app, works.clock)
+    assert visits.browser("officer").get(url).status_code == 403
+    assert visits.browser("resident50").get(url).location == "/audit"
+
+
+@pytest.mark.founded
+def test_auditor_of_two_areas_can_choose_either(works):
+    works.born()
+    for place in ("FT-XM", "FT-LH"):
+        takes_office(works.founded, "resident50", "auditor", place)
+    page = read_page(works, login="resident50")
+    assert works.project.title in read_marks(page)[1]
+    assert page.xpath("//a[@href='/audit?area=FT-XM']")
