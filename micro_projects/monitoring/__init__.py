@@ -1,1 +1,1 @@
-"""The security log, log formats and Prometheus metrics for operators. Owns no tables. Start with `metrics.py`."""
+"""The server's health, the security log, log formats and metrics. Owns no tables. Start with `health.py`."""

@@ -1,5 +1,5 @@
 """Permissions for monitoring. A scraper has no account, so the view checks its token."""
 
-from micro_projects.web.access import ANYONE
+from micro_projects.web.access import ANYONE, role
 
-ACTS = {"monitoring.read": ANYONE}
+ACTS = {"monitoring.read": ANYONE, "monitoring.read_health": role("admin")}

@@ -1,4 +1,4 @@
-"""``micro-projects doctor``: check the settings, schema, disks, clock and data invariants.
+"""``micro-projects doctor``: check the settings, schema, backups, disks, clock and data invariants.
 
 Each package lists its checks in ``integrity.CHECKS``: functions without arguments that yield findings. They never
 repair anything, because corrections must be made publicly.
@@ -7,7 +7,6 @@ repair anything, because corrections must be made publicly.
 from __future__ import annotations
 
 import os
-import shutil
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from pathlib import Path
@@ -20,14 +19,16 @@ from micro_projects.db import sqlite
 from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
+from micro_projects.monitoring import health
+from micro_projects.monitoring.health import LEAST_FREE as LEAST_FREE
 from micro_projects.ops import going_live, migrations, rehearsal, schema
 from micro_projects.ops.stuck_records import check_stuck_records
 from micro_projects.settings import Settings, misspelt
 from micro_projects.web import sole_community
 from micro_projects.web.errors import is_unavailable
+from micro_projects.web.i18n.locale import in_english
 from micro_projects.web.transactions import measure_clock_jump
 
-LEAST_FREE = 512 * 1024 * 1024
 MOST_DRIFT = 60
 
 
@@ -77,7 +78,7 @@ def _check_installation(app: Flask) -> Iterator[Finding]:
             yield from (
                 Finding("references", fault) for fault in sqlite.list_foreign_key_violations(connection)
             )
-    yield from _check_disks(settings)
+    yield from _check_server(settings)
     yield from going_live.check_security_log(settings)
     if conflict := rehearsal.find_conflict(settings, db.engine):
         yield Finding("clock", conflict)
@@ -95,21 +96,14 @@ def _check_installation(app: Flask) -> Iterator[Finding]:
             yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
 
 
-def _check_disks(settings: Settings) -> Iterator[Finding]:
-    """Yield a finding for each data location (or its nearest existing parent) that is unwritable or low on space."""
-    locations = [settings.home, settings.common]
-    if not settings.storage_url.startswith("s3://"):
-        locations.append(Path(settings.storage_url).absolute())
-    if db.engine.dialect.name == "sqlite":
-        locations.append(Path(str(db.engine.url.database)))
-    disks: dict[int, Path] = {}
-    for location in dict.fromkeys(next(filter(Path.exists, (path, *path.parents))) for path in locations):
-        disks.setdefault(location.stat().st_dev, location)
+def _check_server(settings: Settings) -> Iterator[Finding]:
+    """Yield a finding for each unwritable data location, and for each failed check of the server's health."""
+    for location in health.list_data_locations(settings):
         if not os.access(location, os.W_OK, effective_ids=True):
             yield Finding("disk", f"this account may not write to {location}")
-    for location in disks.values():
-        if shutil.disk_usage(location).free < LEAST_FREE:
-            yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {location}")
+    for reading in health.check_health(settings):
+        if reading.failed:
+            yield Finding(reading.check, in_english(reading.what, health.ENGLISH) % reading.facts)
 
 
 def _check_durability() -> Iterator[Finding]:

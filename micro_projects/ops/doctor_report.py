@@ -5,6 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from micro_projects.kernel.check_result import Finding
+from micro_projects.monitoring import health
+from micro_projects.web.i18n.locale import in_english
+
+OPERATIONAL_CHECKS = frozenset(health.LABELS)
+"""The checks of the server's upkeep. Their findings say nothing about the data, and come with the passing of time."""
 
 _INVESTIGATE = (
     "Do not edit the database. Back it up, keep the older backups, and ask the auditor to compare these records "
@@ -19,7 +24,6 @@ _REMEDIES = {
     "channels": "Read the provider's error at /delivery, correct the settings and send a test message.",
     "clock": "Run micro-projects clock and compare it with a clock you trust (docs/admin/monitoring.md).",
     "database": "Correct the database's configuration, then restart (docs/admin/postgresql.md).",
-    "disk": "Free some space, or give the service's account write access.",
     "files": "Check MICRO_PROJECTS_STORAGE_URL. Recover missing or damaged files from a backup.",
     "founded": "If a district was already set up, check MICRO_PROJECTS_HOME and MICRO_PROJECTS_DATABASE_URL.",
     "holidays": (
@@ -66,6 +70,8 @@ _REMEDIES = {
 
 def get_remedy(check: str) -> str:
     """Return what an operator should do when a check fails. By default, the records need investigating."""
+    if check in health.REMEDIES:
+        return in_english(health.REMEDIES[check], health.ENGLISH)
     return _REMEDIES.get(check, _INVESTIGATE)
 
 

@@ -12,8 +12,9 @@ from flask import Flask, Response, current_app, g, jsonify, redirect, render_tem
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
-from werkzeug.exceptions import HTTPException, MethodNotAllowed
+from werkzeug.exceptions import HTTPException, MethodNotAllowed, SecurityError
 
+from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.access import NOT_ALLOWED, get_view_roles
@@ -54,6 +55,12 @@ TOO_LARGE = Refusal(
 )
 WRONG_METHOD = Refusal("wrong_method", N_("该网址不支持此访问方式。"), N_("请通过页面上的按钮办理。"), 405)
 BAD_REQUEST = Refusal("bad_request", N_("请求无效，未作任何更改。"), N_("请返回上一页，刷新后再试。"), 400)
+WRONG_HOST = Refusal(
+    BAD_REQUEST.code,
+    N_("本网站只能通过 %(address)s 访问。"),
+    N_("如您是管理员，且已更换域名，请修改服务器的 MICRO_PROJECTS_BASE_URL 设置并重新启动。"),
+    400,
+)
 BROKEN = Refusal(
     "broken",
     N_("系统出现故障，操作失败，未作任何更改。"),
@@ -176,7 +183,7 @@ def render_refusal(refusal: Refusal, facts: dict[str, Any] | None = None) -> tup
         return build_problem(refusal, facts), refusal.status
     reason, next_step = translate_refusal(refusal, facts or {})
     page = render_template(
-        "_frame/refusal.html",
+        "_frame/wrong_host.html" if refusal is WRONG_HOST else "_frame/refusal.html",
         refusal=refusal,
         why=reason,
         next=next_step,
@@ -190,6 +197,7 @@ def render_refusal(refusal: Refusal, facts: dict[str, Any] | None = None) -> tup
 
 def init(app: Flask) -> None:
     """Register the error handlers."""
+    app.register_error_handler(SecurityError, _explain_wrong_host)
 
     @app.errorhandler(Refused)
     def refused(error: Refused) -> ResponseReturnValue:
@@ -250,6 +258,11 @@ def init(app: Flask) -> None:
             # Flask-Login has no public way to skip its user loader, which would query the database again.
             g._login_user = current_app.login_manager.anonymous_user()  # type: ignore[attr-defined]
         return render_refusal(_choose_refusal(error, UNAVAILABLE if unavailable else BROKEN))
+
+
+def _explain_wrong_host(error: SecurityError) -> ResponseReturnValue:
+    """Name the site's own address. The requested host is not repeated, because anybody can choose it."""
+    return render_refusal(WRONG_HOST, {"address": readable(current_app.extensions["settings"].base_url)})
 
 
 def _choose_refusal(error: Exception, fallback: Refusal) -> Refusal:

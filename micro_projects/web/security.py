@@ -6,7 +6,7 @@ import secrets
 from urllib.parse import urlsplit
 
 from flask import Flask, Response, current_app, g, request
-from werkzeug.exceptions import BadRequest
+from werkzeug.exceptions import SecurityError
 
 from micro_projects.kernel.hostnames import host_of
 
@@ -48,8 +48,9 @@ def init(app: Flask, base_url: str) -> None:
     @app.before_request
     def check_host() -> None:
         """Reject a request (400) whose Host header is neither the configured site nor localhost."""
-        if host_of(request.host) not in {base.hostname, "127.0.0.1", "localhost"}:
-            raise BadRequest
+        is_known = host_of(request.host) in {base.hostname, "127.0.0.1", "localhost"}
+        if not is_known and request.endpoint != "static":  # the page that explains it needs its styles
+            raise SecurityError
 
     fixed_headers = {
         "X-Content-Type-Options": "nosniff",

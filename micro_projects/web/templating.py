@@ -12,6 +12,7 @@ from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
 from micro_projects.web.i18n.locale import PluralMessage, adapt_chinese, adapt_to_site, catalogue, language
+from micro_projects.web.trial import is_trial
 
 
 @pass_eval_context
@@ -78,3 +79,4 @@ def init(app: Flask) -> None:
     """Install the escaping gettext functions. Call after Flask-Babel, whose versions treat messages as safe HTML."""
     app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext, sent_to=sent_to)
     app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext, limit_text=limit_text)
+    app.add_template_global(is_trial)

@@ -42,6 +42,11 @@
 // The evidence is smaller than the text: it is for machines, and for comparing digit by digit.
 #let small = if paper == "large" { 12pt } else { 7.6pt * scale }
 
+// Beside every link or QR code while the address has no HTTPS (micro_projects/web/trial.py).
+#let trial-note(size, more: none) = if sys.inputs.at("trial", default: "") == "true" {
+  text(size: size, fill: rgb("#b3211a"), stroke: 0.2pt + rgb("#b3211a"))[试用网站，请勿发给居民#more]
+}
+
 // A heading is never empty: a file that is read aloud may not have one.
 #let titled(value) = if str(value).trim() == "" { "—" } else { value }
 
@@ -85,6 +90,7 @@
     background: if d.at("watermark", default: "") != "" {
       rotate(-35deg, text(font: serif, size: 130pt, fill: luma(228), tracking: 0.2em, d.watermark))
     },
+    header: if "qr" in d { align(center, trial-note(11pt * scale)) },
     footer: page-foot(),
     footer-descent: 35%,
   )

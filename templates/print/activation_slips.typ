@@ -1,6 +1,6 @@
 // Slips by which people get into their account: four to an A4 sheet, cut along three lines
 // (micro_projects/community/people/activation/slip_pdf.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, words
+#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -26,7 +26,10 @@
       text(size: 11pt, heavy(weight: 0.2pt, words(d.until)) + text(fill: soft, words(d.note)))
       block(above: 0.5em, text(size: 9pt, fill: soft, words(d.at("purpose", default: "") + "\n" + d.at("privacy", default: "") + "\n" + d.at("operator", default: ""))))
     }),
-    image(bytes(one.square), format: "svg", width: 38mm, alt: d.square_alt),
+    {
+      image(bytes(one.square), format: "svg", width: 38mm, alt: d.square_alt)
+      trial-note(9.5pt)
+    },
   ))
 
 #for (n, one) in d.slips.enumerate() {

@@ -1,6 +1,6 @@
 // Activation slips by household: eight to an A4 sheet, each for up to three people
 // (micro_projects/community/people/activation/slip_pdf.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, soft, words
+#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -20,7 +20,7 @@
 
 #let slip(members) = inside({
   beside(text(size: 13pt, heavy(weight: 0.25pt, words(members.first().to))), text(fill: soft, words(d.office)))
-  block(words(d.purpose + d.household_way))
+  block(trial-note(9pt, more: "。") + words(d.purpose + d.household_way))
   grid(columns: (1fr,) * 3, align: center + bottom, ..members.map(person))
   text(size: 7pt, fill: soft, words(
     d.until + d.household_note + "\n" + d.privacy + "\n" + d.at("operator", default: "")))

@@ -1,6 +1,6 @@
 // What everybody is told, for whom no message reaches: five slips to an A4 sheet, cut along four lines
 // (micro_projects/community/messaging/notice_slips.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, words
+#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -25,6 +25,7 @@
     {
       image(bytes(d.square), format: "svg", width: 28mm, alt: d.square_alt)
       text(size: 9pt, fill: soft, d.scan)
+      place(bottom + center, trial-note(7pt))
     },
   ))
 

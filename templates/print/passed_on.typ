@@ -1,5 +1,5 @@
 // What neighbours pass on: a picture for a telephone (`card`), or a poster for the wall.
-#import "_frame.typ": d, heavy, ink, sans, serif, soft, titled, words
+#import "_frame.typ": d, heavy, ink, sans, serif, soft, titled, trial-note, words
 
 #let card = d.card
 #let photos = json(bytes(sys.inputs.images))
@@ -7,7 +7,9 @@
   year: d.dated.at(0), month: d.dated.at(1), day: d.dated.at(2),
   hour: d.dated.at(3), minute: d.dated.at(4), second: d.dated.at(5)))
 #set page(width: if card { 90mm } else { 210mm }, height: if card { 120mm + 40mm * photos.len() } else { 297mm },
-  margin: if card { 6mm } else { 20mm })
+  margin: if card { 6mm } else { 20mm },
+  header: align(center, trial-note(if card { 8pt } else { 18pt }, more: " · Trial: not for residents")),
+  header-ascent: 20%)
 #set text(font: sans, lang: "zh", region: "cn", size: if card { 10pt } else { 20pt }, fill: ink)
 #set par(leading: 0.7em, spacing: 1em)
 

@@ -1,5 +1,5 @@
 // Letters with a voting code: one A4 page each, in large print (micro_projects/voting/codes/printing.py).
-#import "_frame.typ": at-share, beside, d, fitting, heavy, ink, line-ink, sans, serif, soft, words
+#import "_frame.typ": at-share, beside, d, fitting, heavy, ink, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -10,6 +10,7 @@
 #set page(
   paper: "a4",
   margin: (x: 20mm, top: 16mm, bottom: 16mm),
+  header: align(center, trial-note(13pt)),
   footer: text(size: 10pt, fill: soft, d.mark),
   footer-descent: 30%,
 )

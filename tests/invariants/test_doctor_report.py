@@ -30,5 +30,5 @@ def test_total_is_singular_only_for_one_finding(count: int, total: str) -> None:
 def test_json_report_has_check_problem_and_remedy(environment: dict[str, str]) -> None:
     result = CliRunner().invoke(cli, ["doctor", "--json"], env=environment | {"MICRO_PROJECTS_SINGER": "0"})
     finding = json.loads(result.stdout)[0]
-    assert list(finding) == ["check", "what", "remedy"]
+    assert list(finding) == ["check", "what", "remedy", "operational"]
     assert (result.exit_code, finding["check"], finding["remedy"]) == (1, "settings", get_remedy("settings"))

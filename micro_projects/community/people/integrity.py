@@ -18,6 +18,7 @@ from micro_projects.community.people import double_queries, merge_actions, queri
 from micro_projects.community.people.leave import rules as leave_rules
 from micro_projects.community.people.leave.models import Substitution
 from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
+from micro_projects.community.people.vault import KEY_LOST as KEY_LOST
 from micro_projects.community.places.models import Place
 from micro_projects.db.triggers import MACHINES
 from micro_projects.extensions import db
@@ -38,7 +39,6 @@ OTHER_KEY = (
     "keys/people-1.key cannot decrypt the personal data in this database. Before serving or importing, put "
     "the district's own key in its place (or mount MICRO_PROJECTS_SHARED) and restart"
 )
-KEY_LOST = "people_key_lost"
 """Marker file that an operator creates beside the keys directory to continue without the lost personal data key."""
 
 

@@ -12,6 +12,8 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 MASTER_VERSION = 1
+KEY_LOST = "people_key_lost"
+"""The file by which an operator declares that the former master key is lost for good."""
 
 
 class Vault:

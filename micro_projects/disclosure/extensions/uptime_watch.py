@@ -29,6 +29,8 @@ class Watch:
         self._app = app
         self._port = port
         self._next = 0.0
+        self.can_write = True
+        """Whether the last result could be recorded."""
 
     def look(self) -> None:
         """Probe the web server and record the result, if a probe is due. Errors are logged so that jobs still run."""
@@ -41,6 +43,10 @@ class Watch:
                 uptime_actions.beat(CLOCK_ACTOR, served, now)
         except Exception:
             log.exception("could not record the uptime check; retrying shortly. Check the database")
+            self._next = time.monotonic() + AGAIN
+            self.can_write = False
+        else:
+            self.can_write = True
 
 
 def is_served(port: int) -> bool:

@@ -25,6 +25,7 @@ from micro_projects.paths import top
 from micro_projects.web import site_identity
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.pdf import compiler
+from micro_projects.web.trial import is_trial
 
 TEMPLATES = top() / "templates" / "print"
 STANDARDS: list[str] = ["ua-1", "a-2a"]
@@ -80,6 +81,7 @@ def _compile_template(
         "data": json.dumps(payload, ensure_ascii=False),
         "images": json.dumps(images),
         "logo": _embed_logo(),
+        "trial": json.dumps(is_trial()),
     }
     return compiler.run(
         {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": inputs, **options}

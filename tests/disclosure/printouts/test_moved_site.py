@@ -60,3 +60,9 @@ def test_posting_report_cites_the_sheet_that_is_now_printed(story, client, code)
     entry = db.session.scalars(select(LogEntry).where(LogEntry.kind == "notice.posted")).one()
     report = json.loads(db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts")).body)
     assert report["sheet"] == hashlib.sha256(printed).hexdigest() != stored(code)["a4"].sha256.hex()
+
+
+def test_sheets_of_a_trial_say_so_until_the_site_has_https(story, client, code) -> None:
+    assert all("试用网站" in read(row.pdf) for row in stored(code).values())
+    move(story, "https://127.0.0.1")
+    assert "试用网站" not in read(client.get(f"/notices/{code}.pdf").data)
