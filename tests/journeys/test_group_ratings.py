@@ -50,18 +50,19 @@ def test_all_25_answers_from_the_group_count_and_staff_entries_stand_out(app, cl
     # The worker made the purchase, and so may enter nothing. A colleague turns 10 of 25 into 25 of 40.
     assert worker.client.get(f"/projects/{STEPS}/evaluation/enter").status_code == 403
     clerk = year.staff["affairs"]
-    for name, _flat in LISTED[:15]:
-        clerk.submit(f"/projects/{STEPS}/evaluation/enter", who=name, solved="yes", satisfaction="5")
     invitees = clerk.get(f"/projects/{STEPS}/evaluation/asked").text
-    assert invitees.count('data-label="问卷编号"') == 100
+    slips = re.findall(r'data-label="问卷编号"[^>]*><span>(\w+)', invitees)
+    assert len(slips) == 100
+    for slip in slips[-15:]:
+        clerk.submit(f"/projects/{STEPS}/evaluation/enter", who=slip, solved="yes", satisfaction="5")
     assert "7栋225" not in invitees
     assert "7栋225" in clerk.get(f"/projects/{STEPS}/evaluation/asked?after=100").text
 
-    year.wait(days=6)
+    year.wait(days=8)
     tasks = clerk.get("/desk").text
     assert f"/projects/{BENCHES}/evaluation/asked" in tasks
     assert f"/projects/{STEPS}/evaluation/asked" not in tasks
-    year.wait(days=10)
+    year.wait(days=8)
 
     result = read_text(author, f"/projects/{STEPS}/evaluation")
     assert "共40人回答，其中25人认为问题已解决" in result
