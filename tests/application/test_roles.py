@@ -64,7 +64,10 @@ MORE = {
     "front.show_board": 90,
     "front.cycle": 70,  # includes the public board
     "letters.inbox": 85,  # begins with the task list
-    "front.community": 12,  # as the home page, with its staff, forums and headline counts
+    "notices.notice": 15,  # with the progress of its batch or project
+    "council.sessions": 13,  # with the members
+    "front.home": 12,  # test_many_communities.py holds visitors to their budget
+    "front.community": 13,  # as the home page, with its staff, forums and headline counts
     "council.convene": 43,  # also explains the proposals that are not ready
     "council.convene_post": 43,
     "council.session": WITH_STEPS,
@@ -75,7 +78,7 @@ MORE = {
     "council.show_summary": 16,  # checks the council's conflicts of interest
     "council.supplement": 22,
     "voting.round": WITH_STEPS,
-    "projects.project": 24,  # with its next steps, the people who can take them and, for staff, its payments
+    "projects.project": 27,  # with its cycle, supervisors, next steps and, for staff, payments
     "api_v1.get_project_progress": 22,  # built from that page
     "projects.milestone": 17,
     "projects.procurement": 20,  # staff are offered only the steps that are ready

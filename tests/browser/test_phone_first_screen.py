@@ -1,4 +1,4 @@
-"""On a phone, lists and the home page start with their content, and seconding does not reload the page."""
+"""On a phone, lists start with their content, and seconding does not reload the page."""
 
 import pytest
 from playwright.sync_api import expect
@@ -34,10 +34,10 @@ def open_as_resident(page, url):
 def test_first_proposal_and_running_notices_need_no_scrolling_or_unfolding(phone, story):
     story.advanced()
     db.session.rollback()
-    for url in ("/c/FT-LH/2026/proposals", "/"):
-        phone.goto(url)
-        title = phone.locator(".card h3").first.bounding_box()
-        assert title["y"] + title["height"] < phone.locator(".tab-bar").bounding_box()["y"]
+    phone.goto("/c/FT-LH/2026/proposals")
+    title = phone.locator(".card h3").first.bounding_box()
+    assert title["y"] + title["height"] < phone.locator(".tab-bar").bounding_box()["y"]
+    phone.goto("/")  # test_enlarged_text.py checks its first screen
     expect(phone.locator("main a[href^='/notices/']").last).to_be_visible()
 
     phone.goto("/c/FT-LH/2026/proposals")

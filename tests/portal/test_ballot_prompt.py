@@ -62,13 +62,14 @@ def test_home_page_does_not_invite_resident_to_vote_in_other_community(visits):
 def test_home_page_gives_each_batch_a_line_and_draws_the_one_that_is_voting(visits, founded, clock):
     cycles.opened(founded, clock.at, year=2027)
     for path in ("/", "/c/FT-LH"):
-        voting, later = html.fromstring(visits.opens("", path).html).xpath("//*[@id='batches']/li")
-        assert voting.xpath(".//strong/text()") == ["居民投票中"]
-        assert voting.xpath(".//*[@aria-current]//@href") == ["/rounds/FT-LH-2026-R1"]
-        assert later.xpath(".//@href") == ["/c/FT-LH/2027"]
+        page = html.fromstring(visits.opens("", path).html)
+        assert page.xpath("//*[@class='cycle-head']//@href") == ["/c/FT-LH/2026"]
+        assert page.xpath("//*[@aria-current='step']//@href") == ["/rounds/FT-LH-2026-R1"]
+        assert page.xpath("//*[@id='batches']//@href") == ["/c/FT-LH/2027"]
 
 
 def test_voting_card_leads_to_no_other_batch_except_to_propose(visits, founded, clock):
     cycles.opened(founded, clock.at, year=2027)
-    card = html.fromstring(visits.opens("resident05", "/").html).xpath("//section[@class='action']")[0]
-    assert card.xpath(".//a/text()") == ["去投票", "我要提案"]
+    page = html.fromstring(visits.opens("resident05", "/").html)
+    assert page.xpath("//a[@data-main-action]/text()") == ["去投票"]
+    assert page.xpath("//*[contains(@class, 'tiles-tasks')]//strong/text()")[:2] == ["我要提案", "反映问题"]

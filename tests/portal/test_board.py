@@ -215,7 +215,7 @@ def test_pages_between_batches_count_the_pool_and_do_not_restart_the_year(batch,
     assert "暂无提案" not in listing
     assert "在项目库" in read_rows(visits, "moderator")[code]
     batches.open_batch(batch)
-    assert "本批次尚未开始" in visits.sees("", f"{BATCH}B2")  # only this batch, which starts tomorrow
+    assert "提案征集尚未开始" in visits.sees("", f"{BATCH}B2")  # only this batch, which starts tomorrow
 
 
 def test_proposal_page_offers_a_forum_only_where_forums_are_used(batch, visits):

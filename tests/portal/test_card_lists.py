@@ -106,7 +106,7 @@ def test_notice_list_and_shared_result_give_outcomes_and_amounts(inside, clock, 
     voids.adopted(story, [story.codes] * 20)
     assert count_queries(client, *few) == few
     page = client.get("/c/FT-LH/notices").text
-    assert "<p>1个项目入选，合计¥60,000</p>" in page
+    assert ">1个项目入选，合计¥60,000</p>" in page
     assert "长者饭堂 ¥60,000\n" in client.get(f"/pass-on/round/{story.round.code}").text
     assert not re.search(r"¥[\d,]+\.00", client.get(f"/rounds/{story.round.code}/result").text)
 

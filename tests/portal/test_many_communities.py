@@ -31,14 +31,16 @@ def test_home_page_lists_all_communities_by_subdistrict(client, codes):
     client.get("/")
     with record_statements() as statements:
         page = client.get("/").text
-    assert len(statements) <= VISITOR + 3  # activities, sub-districts and which communities have a cycle
+    assert (
+        len(statements) <= VISITOR + 4
+    )  # activities, figures, sub-districts and which communities have a cycle
     assert "<h1>莲花社区</h1>" in page
     assert 'href="#communities"' in page
-    listed = page.partition("<h3>北山街道</h3>")[2].partition("</details>")[0]
+    listed = page.partition("<h3>北山街道</h3>")[2].partition("</section>")[0]
     assert re.findall(r'href="/c/([^"/]+)"', listed) == codes
 
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
-    assert "我的社区" in client.get("/").text
+    assert 'href="#communities"' not in client.get("/").text, "a resident is not asked to change community"
 
 
 def test_open_data_page_requires_choosing_community_in_large_district(client, codes):

@@ -1,5 +1,6 @@
 """The proposal, session and minutes pages, and the printed minutes, say what was decided."""
 
+import re
 from io import BytesIO
 
 import pypdf
@@ -55,7 +56,7 @@ def test_pages_and_print_lead_with_the_decisions(proposal_url: str, council: Cou
     for expected in ("未通过", "赞成4票，反对11票，弃权1票", "通过需9票赞成", REASON):
         assert expected in decisions
     for url in ("/c/FT-LH/sessions", f"/sessions/{council.code}", f"/sessions/{council.code}/minutes"):
-        unfolded = client.get(url).text.split('class="record-fold"')[0]
+        unfolded = re.sub(r'(?s)<details class="record-fold".*?</details>', "", client.get(url).text)
         assert "1项议题通过，1项未通过，1项未议决" in unfolded
         assert unfolded.count(TEXT.title) == 1
     opening = read_printed_minutes(client, council).split("会议经过")[0]

@@ -275,7 +275,7 @@ def test_notice_list_shows_running_notices_first_and_paginates(story, client):
     assert link
     second = client.get(link[1]).get_data(as_text=True)
     assert "FT-LH-2026-C1" in second
-    assert "已结束的公示" in second
+    assert "以往公示" in second
     assert f"{codes[0]}<" in second or codes[0] in second
     for odd in ("x", "5-5", "0-", "-", "0-9" * 40):
         assert client.get(f"/c/FT-LH/notices?after={odd}").status_code == 200

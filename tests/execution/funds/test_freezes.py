@@ -147,7 +147,7 @@ def test_public_pages_show_freeze_from_confirmation_until_lifted(works: Works, c
     assert client.post(f"{base}/freezes/1/thaw", data={"document": LIFTED}).status_code == 303
     as_("finance")
     assert client.post(f"{base}/freezes/1/lift").status_code == 303
-    status, news = client.get(f"/projects/{works.code}").text.split("<h2>最新进展</h2>")
+    status, news = client.get(f"/projects/{works.code}").text.split('id="news"')
     assert "解冻前" not in status
     assert news.index("已经解冻") < news.index("解冻以前")
 

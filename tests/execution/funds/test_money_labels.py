@@ -76,7 +76,8 @@ def test_each_label_has_the_same_figure_everywhere(works):
 
     seen = set()
     for source, text in texts.items():
-        cents = r"(?:\.\d\d)?" if source == project else r"\.\d\d"  # The project's page drops ".00".
+        drops_cents = source in (project, year, "/reports/FT-LH/2026")  # residents' pages omit ".00"
+        cents = r"(?:\.\d\d)?" if drops_cents else r"\.\d\d"
         found = re.findall(rf"({'|'.join(EXPECTED)})(?:金额|余额)?¥([\d,]+{cents})", "".join(text.split()))
         assert found, source
         for label, amount in found:

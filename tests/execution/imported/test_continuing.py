@@ -27,6 +27,7 @@ from micro_projects.supervision.audits.flags.import_queries import list_unusual_
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle
 from support.founded import PASSWORD
 from support.integrity_checks import findings
 from support.task_lists import find_task_lines
@@ -76,6 +77,7 @@ def assert_records_and_pages_valid(works, folder):
     client = sign_in(works, "officer")
     page = client.get(f"/projects/{CODE}").text
     assert "未经本系统公示或核实" in page
+    assert read_cycle(page).startswith("skipped " * 6)
     assert "从原有台账导入" in client.get("/c/FT-LH/projects").text
     for url in set(re.findall(r'href="(/[^"#?]*TZ001[^"#?]*)"', page)):
         assert client.get(url, follow_redirects=True).status_code == 200, url

@@ -13,6 +13,7 @@ from micro_projects.portal import sharing
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -44,7 +45,7 @@ def test_a_finished_proposal_shows_its_picture_figures_and_thanks(works):
     path = f"/proposals/{works.code}"
     assert read(works, path, "//*[@data-outcome]", "resident01") == ["您的提案办成了"]
     assert read(works, path, "//*[@data-outcome]") == ["这件事办成了"]
-    assert len(read(works, path, "//li[@class='stage-past']")) == 5
+    assert read_cycle(Visits(works.app, works.clock).opens("", path).html).split() == ["past"] * 7
     assert len(read(works, path, "//*[@id='ending']//img")) == 1
     assert "青禾1号工程有限公司负责实施。" in read(works, path, "//*[@id='thanks']//li")
     assert "已办成" in read(works, "/me", "//*[@id='my-proposals']//li", "resident01")[0]
@@ -77,11 +78,11 @@ def test_the_sharing_picture_drops_a_photo_once_it_is_hidden(works):
 def test_residents_read_what_comes_next_and_see_staff_tasks_only_when_late(works):
     path = f"/projects/{approve(works).code}"
     unfolded = "//*[@data-step='project.procure'][not(ancestor::details[not(@open)])]"
-    assert read(works, f"/proposals/{works.code}", "//*[@aria-current='step']") == ["实施"]
-    coming, when = read(works, path, "//*[@id='outlook']/p", "resident01")
+    assert read(works, f"/proposals/{works.code}", "//*[@aria-current='step']") == ["实施 进行中"]
+    coming, when = read(works, path, "//*[@id='outlook']", "resident01")[0].split()
     assert (coming[:6], when[:7]) == ("资金已预留，", "预计2026年")
     assert not read(works, path, unfolded, "resident01")
     assert read(works, path, unfolded, "officer")
     Visits(works.app, works.clock).days(45)
     assert read(works, path, unfolded)
-    assert read(works, path, "//*[@id='outlook']/p") == [coming]
+    assert read(works, path, "//*[@id='outlook']") == [coming]

@@ -56,7 +56,9 @@ def test_home_page_names_the_project_on_notice(works):
             "报价合理",
             now,
         )
-    assert "楼道扶手 · 中选公示" in Visits(works.app, works.clock).opens("resident05", "/").text
+    home = html.fromstring(Visits(works.app, works.clock).opens("resident05", "/").html)
+    (notice,) = home.xpath(f"//*[@class='brief-notice'][a/@href='/notices/{works.code}-E1']")
+    assert re.fullmatch("楼道扶手.*还有.天.*中选公示", notice.text_content().strip())
 
 
 def test_rating_is_offered_until_the_reader_has_answered(inside, clock, founded):
@@ -89,18 +91,13 @@ def test_every_open_state_has_one_current_stage(inside):
     assert without_stage == {"closed", "closed_with_reservations", "terminated"}
 
 
-def test_news_is_the_milestones_and_the_signed_entries_are_folded(inside, clock, founded):
+def test_the_tracker_has_the_stages_reached_and_the_signed_entries_are_folded(inside, clock, founded):
     works = settled(inside, clock, founded).evaluating().answered(yes=2, no=18, mark=2)
     works.pass_days(20)
-    news = read_texts(works, "//*[@id='news']//*[@class='moment-title']")
-    assert [title.partition("，")[0] for title in news] == [
-        "居民评价结果公布",
-        "决算完成",
-        "项目完成",
-        "项目开始实施",
-        "已立项",
-    ]
-    assert "第1次居民评价" in read_texts(works, "//details//*[@id='work']")[0]
+    stops = read_texts(works, "//*[@id='work']//li[contains(@class, 'is-past')]/*[@class='stop-name']")
+    names = [stop.removesuffix("（已完成）") for stop in stops]
+    assert names[:2] + names[-3:] == ["立项", "签订合同", "验收", "决算", "评价"]
+    assert "第1次居民评价" in read_texts(works, "//details//*[@id='news']")[0]
     assert "认为问题已解决的居民未达到规定比例" in read_texts(works, "//*[@class='outcome']")[0]
 
 

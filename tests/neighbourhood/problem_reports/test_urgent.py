@@ -39,6 +39,7 @@ from micro_projects.verification.verifying.command import run as verify
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
 from support.client import read_refusal
+from support.drawings import read_cycle
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URGENT_FIELDS = {
@@ -82,6 +83,8 @@ def test_urgent_project_is_funded_from_reserve_after_notice_and_ratified(
     here.pass_days(8)
     assert here.read(report).state == "built"
     project = project_queries.project(code)
+    for url in (f"/proposals/{code}", f"/projects/{code}"):
+        assert read_cycle(text(client.get(url))) == "skipped " * 6 + "now"
     assert not queries.has_account(project.author_id)
     assert reserve - funds_queries.balance(here.cycle_id, "urgent_reserve") == project.approved
     assert ratify(here, here.read(report), "carry") == "ratified"

@@ -60,30 +60,45 @@ def text(answer: TestResponse, status: int = 200) -> str:
     return answer.get_data(as_text=True)
 
 
-def test_result_page_shows_ranking_budget_line_and_cumulative_spending(
+def test_result_page_shows_the_ranking_and_where_the_money_ran_short(
     story: VotingScenario, client: Client, tmp_path: Path
 ) -> None:
     code = import_test_round(story, tmp_path, "greedy", BY_HAND, BALLOTS, 1_000)
     page = text(client.get(f"/rounds/{code}/result"))
-    assert "10 人投票，1 个项目入选</h2><p>共 600.00 PLN，预算 1,000.00 PLN。" in page
+    assert "10 人投票，1 个项目入选</h2>" in page
+    assert "<p>共 600.00 PLN，预算 1,000.00 PLN。" in page
+    well = page[page.index('id="p-well"') : page.index('id="p-lamp"')]
+    assert "资金到此不足，仅剩400.00 PLN" in well
+    assert re.findall(r'<rect class="bar-(\w+)"', well) == ["track", "unfunded"]
+    assert f'href="/rounds/{code}/result/2"' in well
+    reason = text(client.get(f"/rounds/{code}/result/2"))
     assert (
         "<p>未入选：得 5 票，排第 2 位；费用 500.00 PLN，轮到该项目时仅剩 400.00 PLN，尚差 100.00 PLN。"
-        in page
+        in reason
     )
-    assert "已投票者中再有 2 人支持，该项目即可入选；费用不高于 400.00 PLN，也可入选。" in page
-    well = page[page.index("<th", page.index('href="#p-well"') - 60) : page.index('href="#p-lamp"')]
-    assert re.findall(r'<rect class="bar-(\w+)"[^>]*', well) == ["track", "3", "track", "3", "0"]
-    assert 'x1="80.00%"' in well, "the budget is a line across the spending"
-    assert "累计 600.00 PLN" in page
-    assert "<h1>The well</h1><p>未入选：" in text(client.get(f"/rounds/{code}/result/2"))
+    assert "已投票者中再有 2 人支持，该项目即可入选；费用不高于 400.00 PLN，也可入选。" in reason
     text(client.get(f"/rounds/{code}/result/9"), 404)
+
+
+def test_the_line_says_so_when_a_cheaper_project_below_it_wins(story, client, tmp_path):
+    code = import_test_round(
+        story, tmp_path, "greedy", BY_HAND.replace("500;The lamp", "300;The lamp"), BALLOTS, 1_000
+    )
+    page = text(client.get(f"/rounds/{code}/result"))
+    assert "余款400.00 PLN，只够更便宜的项目" in page
+    assert "余款够用" in page.partition('id="p-lamp"')[2]
 
 
 def test_result_page_explains_equal_shares_round_by_round(
     story: VotingScenario, client: Client, tmp_path: Path
 ) -> None:
     code = import_test_round(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
-    page = text(client.get(f"/rounds/{code}/result"))
+    ranking = text(client.get(f"/rounds/{code}/result"))
+    assert "得票多的项目不一定入选" in ranking
+    assert "ranking-cut" not in ranking, "no single budget runs out"
+    page = "".join(
+        text(client.get(url)) for url in re.findall(f'href="(/rounds/{code}/result/\\d)"', ranking)
+    )
     assert "入选（第 1 轮）：费用 600.00 PLN，从 6 位支持者的份额中分摊，每人最多分摊 100.00 PLN。" in page
     assert "5 位支持者的初始份额合计 600.00 PLN，原本足以支付费用 500.00 PLN" in page
     assert "支持者的份额已用于：“The bridge” 500.00 PLN。" in page
@@ -91,7 +106,7 @@ def test_result_page_explains_equal_shares_round_by_round(
         "4 位支持者的初始份额为每人 120.00 PLN，合计 480.00 PLN，不足以支付费用 500.00 PLN；至少需要 5 人支持。"
         in page
     )
-    assert "均等份额法" in page
+    assert "均等份额法" in ranking
     detail_page = text(client.get(f"/rounds/{code}/result/2"))
     assert "支持者份额的去向" in detail_page
     assert re.search(r"还剩.*?100\.00 PLN.*?初始份额合计.*?600\.00 PLN", detail_page, re.S)
