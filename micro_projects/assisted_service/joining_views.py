@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from micro_projects.assisted_service import disowning
 from micro_projects.assisted_service.blueprint import bp
 from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.places import queries as place_queries
-from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 from micro_projects.web.access import allow
@@ -19,6 +20,8 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.security import referring_path, same_site
+
+_NOT_CONFIDENTIAL = ("proposal.", "deliberation.", "ballot.")
 
 
 @bp.before_app_request
@@ -41,8 +44,12 @@ def review_own_actions() -> ResponseReturnValue:
     next_page = same_site(request.args.get("next"), "") or None
     entry_id = parse_integer(request.form.get("entry", "")) or 0
 
+    own_actions = disowning.list_own_actions(get_actor().id)
+    if limit := current_user.limit:  # the others on a shared phone must not learn of an objection or a report
+        own_actions = [row for row in own_actions if row.entry.act.startswith(_NOT_CONFIDENTIAL)]
+        require(not entry_id or any(row.entry.id == entry_id for row in own_actions), limit.refusal)
+
     def render_page(refused: Refused | None) -> str:
-        own_actions = disowning.list_own_actions(get_actor().id)
         return render_template(
             "assisted_service/own_actions.html",
             own_actions=own_actions,

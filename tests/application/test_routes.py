@@ -105,6 +105,7 @@ def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None
         "people.sign_in_code",
         "people.sign_in_post",
         "people.sign_out",
+        "people.switch_person",
         "voting.look_up",
     }
     rest = posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL

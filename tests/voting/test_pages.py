@@ -28,7 +28,7 @@ def test_resident_reviews_casts_and_replaces_ballot_on_web(
     client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     code, (a, b, _) = voting.round.code, voting.codes
-    assert "登录后投票" in page(client, f"/rounds/{code}")
+    assert f'/join?next=/rounds/{code}"' in page(client, f"/rounds/{code}")
     assert client.get(f"/rounds/{code}/vote").status_code == 302
     sign_in("resident01")
     assert "请您投票" in page(client, f"/rounds/{code}")

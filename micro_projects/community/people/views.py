@@ -10,6 +10,7 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ChangePassword, SignIn
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.people.sign_in import phone_limits, sessions, two_step_views
 from micro_projects.community.people.sign_in.phone_queries import list_accounts_by_phone
 from micro_projects.community.people.sign_in.resident_views import (
@@ -63,7 +64,7 @@ def _is_likely_without_password() -> bool:
     if lost == "role" or remembered_phone.is_shared() or not (lost or is_wechat()):
         return False
     communities = place_queries.communities()
-    return bool(communities) and not any(community.needs_id_number for community in communities)
+    return bool(communities) and all(map(joins_by_link, communities))
 
 
 @bp.post("/sign-in")

@@ -18,7 +18,7 @@ _TAKING_PART = frozenset(
 )
 _PUBLIC_LIFE = frozenset(
     {
-        *("council.read", "session.read", "forum.read", "viewpoint.read", "project.read", "oversight.read"),
+        *("council.read", "session.read", "forum.read", "viewpoint.read", "project.read"),
         *("disclosure.read", "lot.read", "funds.read", "reports.read", "audits.read", "library.read"),
         *("list.read", "list.rate", "library.copy", "proposal.appeal", "notice.tell_down", "sample.answer"),
         *("deliberation.ask", "deliberation.answer", "deliberation.amend"),
@@ -28,7 +28,7 @@ _PUBLIC_LIFE = frozenset(
         *("conversation.answer", "conversation.say", "argument.write", "argument.mark", "forum.sign_up"),
         *("observer.sign_up", "observer.cancel", "requirement.start", "requirement.sign"),
         *("project.join_activity", "project.say_impression", "supervision.consent", "supervision.withdraw"),
-        *("letters.follow", "letters.unfollow", "people.roll_check"),
+        *("letters.follow", "letters.unfollow", "people.roll_check", "counter.disown"),
     }
 )
 _ENDPOINTS = frozenset({"people.account", "files.photo"})
@@ -44,7 +44,7 @@ SHARED = Limit(
         403,
     ),
     _TAKING_PART | _PUBLIC_LIFE,
-    _ENDPOINTS,
+    _ENDPOINTS | {"oversight.call", "oversight.project"},
 )
 NEW_ROLE = Limit(
     Refusal(

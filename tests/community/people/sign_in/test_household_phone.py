@@ -131,7 +131,7 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
             actions.add_role_holding(CLOCK_ACTOR, place.id, family[0], "admin", at.date(), None, at)
     assert list_open_pages(inside, phone) <= {
         *("people.account", "people.roll_check", "site.accept_policy"),
-        *("voting.mine", "proposals.similar"),
+        *("voting.mine", "proposals.similar", "counter.review_own_actions"),
     }
     assert phone.post("/account").status_code == 403
     assert find_reader(phone, "/matters/follow") is None
