@@ -42,7 +42,7 @@ LABELS = {
 REMEDIES = {
     "backup": N_("请在服务器上运行 journalctl -u micro-projects-backup 查看原因，排除后重新备份。"),
     "offsite": N_(
-        "请在服务器上运行 micro-projects-server backup 并按提示处理；尚未设置的，请运行 micro-projects-server offsite。"
+        "请在服务器上运行 micro-projects-server offsite 进行设置；已设置的，请运行 micro-projects-server backup。"
     ),
     "certificate": N_(
         "请确认域名未过期、80 端口已开放，再在服务器上运行 micro-projects-server install 加域名。"

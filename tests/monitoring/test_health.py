@@ -124,6 +124,8 @@ def test_healthy_site_gives_no_task_and_shows_its_version(installed, client) -> 
     assert re.findall(r'data-check="(\w+)">', page)[:4] == list(TASKS)
 
 
+@pytest.mark.each_database
+@pytest.mark.essential
 def test_each_failure_is_a_task_and_is_on_the_page(neglected, client) -> None:
     sign_in(client, "admin")
     desk = client.get("/desk").text
@@ -132,6 +134,7 @@ def test_each_failure_is_a_task_and_is_on_the_page(neglected, client) -> None:
     assert set(re.findall(r'data-check="(\w+)" data-failed', client.get("/admin/health").text)) == set(TASKS)
 
 
+@pytest.mark.essential
 def test_other_staff_see_neither_tasks_nor_page(neglected, client) -> None:
     sign_in(client, "worker1")
     assert "/admin/health" not in client.get("/desk").text
