@@ -26,6 +26,7 @@ from micro_projects.portal.board import cache
 from micro_projects.portal.board.status import list_status
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle
 from support.founded import PASSWORD
 from support.hook_registration import register_for_test
 from support.statements import record_statements
@@ -215,7 +216,7 @@ def test_pages_between_batches_count_the_pool_and_do_not_restart_the_year(batch,
     assert "暂无提案" not in listing
     assert "在项目库" in read_rows(visits, "moderator")[code]
     batches.open_batch(batch)
-    assert "提案征集尚未开始" in visits.sees("", f"{BATCH}B2")  # only this batch, which starts tomorrow
+    assert read_cycle(visits.opens("", f"{BATCH}B2").html).split() == ["next"] * 7  # it starts tomorrow
 
 
 def test_proposal_page_offers_a_forum_only_where_forums_are_used(batch, visits):

@@ -154,7 +154,7 @@ def test_home_lists_every_open_notice_of_its_community(works, client):
 
 
 def test_a_paused_and_then_terminated_project_is_not_drawn_as_under_way(works, client):
-    works.to_execution(advance=0).verified(1).paid("milestone", 4_200, 1)
+    works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     url = f"/projects/{works.code}"
     assert [position for position, _words in read_stops(client.get(url).text)][:4] == ["past"] * 3 + ["now"]
     with begin_write() as now:

@@ -149,6 +149,7 @@ def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
         "nav_staff": [{"label": "待办", "url": "/desk", "icon": "", "current": False}] if signed_in else [],
         "my_community": SimpleNamespace(name="莲花社区", phone="0000-1234567", needs_id_number=True),
         "uses_feature": lambda feature: True,
+        "in_workspace": False,
         "back_link": "/",
         "lang": lang,
         "large_print": large,

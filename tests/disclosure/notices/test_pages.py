@@ -126,7 +126,8 @@ def test_page_query_counts_are_constant(story, app, statements):
             statements.clear()
             answer = client.get(url, headers={"Accept": "text/html"})
             assert answer.status_code == 200, url
-            assert len(statements) <= limit, "\n".join([url, *statements])
+            cycle_queries = 3 if url == f"/notices/{code}" else 0  # for the progress of its batch
+            assert len(statements) <= limit + cycle_queries, "\n".join([url, *statements])
             counts[url] = len(statements)
         return counts
 
@@ -286,22 +287,22 @@ def test_notice_list_filters_by_batch_and_kind(story, client):
 
     def list_codes(query):
         return re.findall(
-            r'"row-head"[^>]*><a href="/notices/([^"]+)"', client.get(f"/c/FT-LH/notices?{query}").text
+            r'(?:"row-head"|<h3)[^>]*><a href="/notices/([^"]+)"', client.get(f"/c/FT-LH/notices?{query}").text
         )
 
     assert list_codes("kind=D1") == [code]
     assert list_codes("kind=C1&batch=2026") == ["FT-LH-2026-C1"]
     assert list_codes("kind=Z9&batch=x") == [code, "FT-LH-2026-C1"]
-    assert "<li>莲花社区</li>" in client.get("/c/FT/notices").text
+    assert '"pinned-outcome">莲花社区' in client.get("/c/FT/notices").text
 
 
 def test_notice_leads_with_issuer_outcome_and_deadline_and_lists_each_proposal_once(story, client):
     code = story.post("D1", story.subjects(1), **FACTS)
     unfolded = client.get(f"/notices/{code}").text.partition("<main")[2].partition("<details")[0]
-    phrases = ["莲花社区居民委员会发布", "1件提案通过初审", "异议截止", "楼道灯", f"{code}/object"]
+    phrases = ["莲花社区居民委员会", "异议截止", f"{code}/object", "1件提案通过初审", "楼道灯"]
     assert sorted(phrases, key=unfolded.index) == phrases
     assert (unfolded.count("楼道灯"), "hash" in unfolded) == (1, False)
-    assert "<p>1件提案通过初审 · ¥12,000</p>" in client.get("/c/FT-LH/notices").text
+    assert ">1件提案通过初审 · ¥12,000</p>" in client.get("/c/FT-LH/notices").text
 
 
 def test_shared_notice_names_projects_and_follows_the_deadline(story, client):
