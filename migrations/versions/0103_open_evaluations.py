@@ -21,16 +21,12 @@ def upgrade() -> None:
     op.add_column("evaluation", sa.Column("asked_later", sa.Integer(), server_default="0", nullable=False))
     op.add_column("evaluation", sa.Column("staff_answers", sa.Integer(), nullable=True))
     op.add_column("evaluation", sa.Column("staff_yes", sa.Integer(), nullable=True))
-    op.add_column(
-        "evaluation_answer", sa.Column("by_staff", sa.Boolean(), server_default=sa.false(), nullable=False)
-    )
     triggers.create("after")
 
 
 def downgrade() -> None:
     """Revert this migration."""
     triggers.drop("after")
-    op.drop_column("evaluation_answer", "by_staff")
     for column in ("staff_yes", "staff_answers", "asked_later"):
         op.drop_column("evaluation", column)
     triggers.create("before")

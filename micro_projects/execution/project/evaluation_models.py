@@ -65,7 +65,7 @@ class Evaluation(Base):
     staff_answers: Mapped[int | None]
     """How many of an ``open`` evaluation's `answers` were entered by staff."""
     staff_yes: Mapped[int | None]
-    """How many of those say "solved"; None if they, or the other answers, are too few to stay anonymous."""
+    """How many of those say "solved"; None if they or the others are too few, or one of them is no longer linked."""
 
     @property
     def invites_everybody(self) -> bool:

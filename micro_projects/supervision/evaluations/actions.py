@@ -368,11 +368,16 @@ def _store_results(
         evaluation.own_yes = volunteers.yes
         evaluation.own_satisfaction = volunteers.marks
     if evaluation.selection == "open":
-        evaluation.staff_answers, staff_yes = queries.count_staff_answers(evaluation.id)
-        if evaluation.solved is not None and rules.may_split_answers(
-            invited.answers, evaluation.staff_answers
-        ):
-            evaluation.staff_yes = staff_yes
+        _store_staff_figures(evaluation, invited.answers)
+
+
+def _store_staff_figures(evaluation: Evaluation, answers: int) -> None:
+    """Store how many of the answers staff entered and, if that identifies nobody, how many of them say "solved"."""
+    evaluation.staff_answers = queries.count_staff_answers(evaluation.id)
+    if evaluation.solved is not None and rules.may_split_answers(answers, evaluation.staff_answers):
+        verdicts = replacement.list_staff_verdicts(evaluation.id)
+        if len(verdicts) == evaluation.staff_answers:  # erasing a resident's data destroys their link
+            evaluation.staff_yes = sum(verdicts)
 
 
 def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:

@@ -203,7 +203,6 @@ def _store_answer(
             drawn=is_invited,
             solved=answers.solved,
             satisfaction=answers.satisfaction,
-            by_staff=is_assisted and is_invited and evaluation.selection == "open",
         )
     )
     db.session.flush()

@@ -43,20 +43,15 @@ def answers() -> Iterator[Finding]:
             expected = tuple(tally) if figures[1] is not None else (tally.answers, None, None)
             if figures != expected:
                 yield Finding(RECOUNT, f"{label}: its published figures differ from its answers")
-        if evaluation.selection == "open":
-            staff_answers, staff_yes = queries.count_staff_answers(evaluation.id)
-            entered = _select_row_count(EvaluationMark, EvaluationMark.drawn, EvaluationMark.channel != "web")
-            staff_marks = db.session.scalar(select(entered).where(Evaluation.id == evaluation.id))
-            if {evaluation.staff_answers, staff_marks} != {staff_answers} or evaluation.staff_yes not in (
-                None,
-                staff_yes,
-            ):
-                yield Finding(RECOUNT, f"{label}: its figures for staff's entries differ from its answers")
+        if evaluation.selection == "open" and evaluation.staff_answers != queries.count_staff_answers(
+            evaluation.id
+        ):
+            yield Finding(RECOUNT, f"{label}: its number of entries by staff differs from its respondents")
 
 
-def _select_row_count(table: Any, *conditions: Any) -> Any:
+def _select_row_count(table: Any) -> Any:
     """Return a subquery counting the rows of `table` for the outer `Evaluation`."""
-    query = select(func.count()).where(table.evaluation_id == Evaluation.id, *conditions)
+    query = select(func.count()).where(table.evaluation_id == Evaluation.id)
     return query.correlate(Evaluation).scalar_subquery()
 
 

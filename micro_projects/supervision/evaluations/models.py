@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, false
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
@@ -78,8 +78,6 @@ class EvaluationAnswer(Base):
     drawn: Mapped[bool]
     solved: Mapped[bool]
     satisfaction: Mapped[int]
-    by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
-    """Set only where it is published: on the counted answers of an ``open`` evaluation."""
 
 
 class ReplaceableAnswer(Base):

@@ -311,12 +311,10 @@ def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
     return {True: Tally(), False: Tally()} | tallies
 
 
-def count_staff_answers(evaluation_id: int) -> tuple[int, int]:
-    """Return how many of an open evaluation's counted answers staff entered, and how many of those say "solved"."""
-    query = select(func.count(), func.count().filter(EvaluationAnswer.solved))
-    query = query.where(EvaluationAnswer.evaluation_id == evaluation_id, EvaluationAnswer.by_staff)
-    answers, yes = db.session.execute(query).one()
-    return answers, yes
+def count_staff_answers(evaluation_id: int) -> int:
+    """Count the invitees whose answer was entered by staff."""
+    query = select(func.count()).where(EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.drawn)
+    return db.session.scalar(query.where(EvaluationMark.channel != "web")) or 0
 
 
 class EvaluationRound(NamedTuple):

@@ -29,10 +29,27 @@ def find_link(evaluation_id: int, entry_id: int) -> ReplaceableAnswer | None:
     return db.session.scalar(query.where(ReplaceableAnswer.entry_id.in_(entries_like(entry_id))))
 
 
+def _read_answer_id(link: ReplaceableAnswer) -> int:
+    return int(people_queries.vault().open(link.key, _CONTEXT, link.sealed_id))
+
+
+def list_staff_verdicts(evaluation_id: int) -> list[bool]:
+    """Return whether each invitee's answer that is still linked says "solved".
+
+    The answers themselves do not say who entered them, which would identify a lone one for ever.
+    """
+    links = db.session.scalars(select(ReplaceableAnswer).filter_by(evaluation_id=evaluation_id))
+    linked_ids = {_read_answer_id(link) for link in links}
+    query = select(EvaluationAnswer.id, EvaluationAnswer.solved).filter_by(
+        evaluation_id=evaluation_id, drawn=True
+    )
+    return [solved for answer_id, solved in db.session.execute(query) if answer_id in linked_ids]
+
+
 def remove_staff_answer(evaluation_id: int, entry_id: int) -> None:
     """Remove any answer that staff entered for the resident. The audit trail still shows who entered it."""
     if link := find_link(evaluation_id, entry_id):
-        answer_id = int(people_queries.vault().open(link.key, _CONTEXT, link.sealed_id))
+        answer_id = _read_answer_id(link)
         db.session.execute(
             delete(EvaluationMark).filter_by(evaluation_id=evaluation_id, entry_id=link.entry_id)
         )

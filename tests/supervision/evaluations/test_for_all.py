@@ -12,7 +12,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
-from micro_projects.supervision.evaluations import answer_actions, notifications, queries
+from micro_projects.supervision.evaluations import answer_actions, notifications, queries, replacement
 from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.web.transactions import begin_write
 
@@ -75,3 +75,16 @@ def test_whole_roll_is_invited_without_a_draw_and_exclusions_stay(works, tmp_pat
 def test_roll_is_reminded_while_a_verdict_lacks_answers(works):
     works.answered(9).pass_days(8)
     assert count_reminders() == queries.newest(works.project.id).asked - 9
+
+
+@pytest.mark.parametrize(("is_erased", "staff_yes"), [(False, 4), (True, None)])
+def test_staff_entries_get_their_own_result_unless_one_was_unlinked(works, is_erased, staff_yes):
+    invitees = queries.list_invitees(queries.newest(works.project.id).id)[-6:]
+    enter_answers(works, invitees[:4], solved=True)
+    enter_answers(works, invitees[4:], solved=False)
+    if is_erased:
+        with begin_write():
+            replacement.delete_links_of(invitees[0].person_id)
+    works.answered(3, 2).pass_days(16)
+    evaluation = queries.newest(works.project.id)
+    assert (evaluation.yes, evaluation.staff_answers, evaluation.staff_yes) == (7, 6, staff_yes)

@@ -36,7 +36,7 @@ def add_evaluation(log, invited, result):
         ({}, {"asked_later": 2}, ["asked_others"]),
         ({}, {"asked": 326, "asked_later": 26}, ["judged"]),
         ({}, {"staff_answers": None, "staff_yes": None}, ["other_rule"]),
-        ({}, {"staff_yes": None}, ["few_shown"]),
+        ({}, {"staff_answers": 4, "staff_yes": 4}, ["few_shown"]),
         ({}, {"staff_answers": 21, "staff_yes": 17}, ["few_shown"]),
         ({}, {"staff_yes": 9}, ["judged"]),
         ({}, {"staff_yes": 2}, ["judged"]),

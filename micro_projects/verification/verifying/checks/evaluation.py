@@ -169,7 +169,7 @@ def _check_staff_answers(entry: Entry, tally: Tally, *, is_hidden: bool) -> Iter
     """
     entered = strict_json.number(entry.facts, "staff_answers")
     is_split = "staff_yes" in strict_json.mapping(entry.facts)
-    if is_split != (not is_hidden and rules.may_split_answers(tally.answers, entered)):
+    if is_split and (is_hidden or not rules.may_split_answers(tally.answers, entered)):
         yield fault(entry.where, "few_shown", least=rules.MIN_ANSWERS)
     possible_yes = range(max(0, tally.yes - (tally.answers - entered)), min(entered, tally.yes) + 1)
     if max(entered, strict_json.number(entry.facts, "asked_later")) > tally.answers or (
