@@ -60,7 +60,8 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
     page.goto(f"/proposals/{CODE}")
     page.get_by_role("link", name="附议", exact=True).click()
     page.get_by_label("姓名").fill("刘芳")
-    page.get_by_label("楼栋和房号").fill("十号楼101室")
+    page.get_by_label("楼栋").select_option("10栋")
+    page.get_by_label("房号").fill("101室")
     page.get_by_role("button", name="提交", exact=True).click()
     chat_message = page.locator("#chat-line").input_value()
     assert len(screens) == 3
@@ -92,7 +93,8 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
 
     latecomer, line = apply(app, *HOUSEHOLDS[100], f"/register?next=/rounds/{ROUND}/vote")
     confirm(worker, [line])
-    review = latecomer.submit("/join/status", "/vote", choices=[CODE])
+    assert f'href="/rounds/{ROUND}/vote"' in latecomer.get("/join/status").text
+    review = latecomer.submit(f"/rounds/{ROUND}/vote", "/vote", choices=[CODE])
     assert "您的选票已记录" in latecomer.submit(review, "/ballot").text
     newcomer = admit(app, worker, "欧阳青", "9栋901")
     for path in ("/", "/me", f"/c/{PLACE}/votes", f"/rounds/{ROUND}"):
@@ -107,7 +109,7 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
     )
     plain, relayed = (apply(app, *household)[1] for household in HOUSEHOLDS[101:103])
     page.goto(f"/c/{PLACE}/requests")
-    page.get_by_label("核对号或群接龙").fill(f"{plain}\n代发 {relayed}")
+    page.get_by_label("核对号或群接龙").fill(f"花开 {plain}\n10-101芳芳 {relayed}")
     page.get_by_role("button", name="下一步").click()
     page.get_by_role("button", name="全部勾选").click()
     assert page.locator("input[name=chosen]:checked").count() == 1

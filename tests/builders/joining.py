@@ -8,7 +8,7 @@ from builders.sole_community import PLACE, open_browser
 
 def read_chat_line(page):
     """Return the line that an applicant's page offers for the group chat."""
-    return unescape(re.search(r'id="chat-line"\s+value="([^"]+)"', page.text)[1])
+    return unescape(re.search(r'id="chat-line"[^>]*>([^<]+)<', page.text)[1])
 
 
 def apply(app, name, flat, path="/join", **fields):

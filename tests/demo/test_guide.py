@@ -1,5 +1,8 @@
 """The guide's ways into the stories, and searching the demo in English."""
 
+import re
+from html import unescape
+
 import pytest
 
 from micro_projects.demo.browsing import browser
@@ -29,7 +32,10 @@ def test_a_newcomer_joins_by_the_link_and_submits_the_example(app):
         visitor.submit("/", "/demo/enter", demo_role="auditor")
         form = visitor.submit("/demo", "/sign-out", anyway="1")
         status = visitor.send(form, "/join", name="Anna Lee", household="9-901")
-        example = visitor.send(status, "/demo/confirm")
+        welcome = visitor.send(status, "/demo/confirm")
+        example = visitor.get(
+            unescape(re.search(r'class="button act join-wide" href="([^"]+)"', welcome.text)[1])
+        )
         receipt = visitor.send(example, "/proposals/new", send="1")
         assert receipt.path.endswith("/receipt")
         assert "修好破损的花坛" in receipt.text

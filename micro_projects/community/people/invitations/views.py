@@ -2,38 +2,39 @@
 
 from __future__ import annotations
 
-import json
-import secrets
 from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from flask import current_app, redirect, render_template, request, session, url_for
+from flask import current_app, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from markupsafe import Markup
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import hookspecs as people_hookspecs
-from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.activation.rules import GROUP, LENGTH, LIFE
+from micro_projects.community.people.activation.rules import GROUP, LIFE
 from micro_projects.community.people.activation.views import INVITATION, is_anothers_invitation
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.guest_limits import record_attempt
 from micro_projects.community.people.invitations import actions, queries, rules
 from micro_projects.community.people.invitations.buildings import list_offered_buildings
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
 from micro_projects.community.people.requests.applicant_views import find_open_activation, start_activation
-from micro_projects.community.people.requests.join_queries import find_by_code, joins_by_link
+from micro_projects.community.people.requests.join_queries import (
+    find_by_code,
+    joins_by_link,
+    list_last_actions,
+)
 from micro_projects.community.people.requests.register_views import count_attempt
-from micro_projects.community.people.requests.rules import TOO_MANY
 from micro_projects.community.people.roll.resident_actions import Details
+from micro_projects.community.people.sign_in import phones
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -113,8 +114,10 @@ def join() -> ResponseReturnValue:
     if not communities:
         return redirect(url_for("people.register", next=next_page or None), 303)
     actor = get_actor_or_none()
-    if actor and actor.rolls and next_page and request.method != "POST":
-        return redirect(next_page, 303)
+    if actor and actor.rolls and request.method != "POST":
+        if next_page and "confirmed" not in request.args:
+            return redirect(next_page, 303)
+        return _render_joined_page(actor, next_page)
     held = None if actor else _find_waiting_application(communities)
     if held and intent is None and not read_secret(INVITATION, now()) and not request.form.get("code"):
         return redirect(url_for("people.show_application"), 303)
@@ -129,6 +132,25 @@ def join() -> ResponseReturnValue:
         str,
         ahead=lambda: _limit_rate(form),
         within=begin_write,
+    )
+
+
+def _render_joined_page(actor: Actor, next_page: str) -> str:
+    """Show what is open and, for those of this phone whom the argument `confirmed` names, what was done for them."""
+    names = {actor.id: actor.name} | {person.person_id: person.name for person in phones.list_people()}
+    confirmed = request.args.getlist("confirmed")
+    return render_template(
+        "community/people/invitations/joined.html",
+        place=db.session.get_one(Place, actor.rolls[0].place_id),
+        next_page=next_page,
+        admitted=[
+            (
+                name,
+                [(people_hookspecs.name_pending_action(row), row.done_at) for row in list_last_actions(key)],
+            )
+            for key, name in names.items()
+            if str(key) in confirmed
+        ],
     )
 
 
@@ -180,12 +202,11 @@ def _render_join_page(visit: _Visit, refused: Refused | None) -> str:
 
 
 def _limit_rate(form: JoinForm) -> None:
-    """Count the attempt. A wrong invitation counts as a guess; a whole meeting may apply from one network."""
-    address = request.remote_addr or ""
+    """Count the attempt. A wrong invitation counts as a guess."""
     if not form.code.data:
-        record_attempt({f"join|{address}": join_rules.PER_ADDRESS, "join": join_rules.IN_ALL}, TOO_MANY)
+        applicant_phone.count_application()
     elif not queries.find_valid(form.code.data, now()):
-        count_attempt(f"{form.name.data}|{form.flat}", address)
+        count_attempt(f"{form.name.data}|{form.flat}", request.remote_addr or "")
 
 
 def _redeem_invitation(visit: _Visit, at: datetime) -> str:
@@ -255,7 +276,4 @@ def _apply(visit: _Visit, at: datetime) -> str:
 
 
 def _derive_tracking_code(form: JoinForm) -> str:
-    """Return a code that only this session can get, and that a double click does not change."""
-    page_token = request.form.get("once") or secrets.token_hex()
-    submission = [session["csrf_token"], page_token, form.place.data, form.name.data, form.flat]
-    return base32.of_secret(people_queries.vault().index("request-code", json.dumps(submission)), LENGTH)
+    return applicant_phone.derive_tracking_code(form.place.data, form.name.data, form.flat)

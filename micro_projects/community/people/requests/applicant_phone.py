@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import json
+import secrets
 from collections.abc import Sequence
 from typing import NamedTuple
 from urllib.parse import parse_qs, urlencode
 
-from flask import Response, after_this_request, current_app, request
+from flask import Response, after_this_request, current_app, request, session
 
+from micro_projects.community.people.activation.rules import LENGTH
+from micro_projects.community.people.guest_limits import record_attempt
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.queries import decrypt_form_data
+from micro_projects.kernel import base32
 from micro_projects.web import remembered_phone
 from micro_projects.web.security import same_site
 
@@ -66,6 +71,19 @@ def drop_application(dropped: HeldApplication) -> None:
 def _store_codes(codes: Sequence[str], next_page: str, policy: str) -> None:
     values = {"code": codes, "next": next_page[:300], "policy": policy[:80]}
     _set_cookie(_COOKIE, urlencode(values, doseq=True) if codes else "")
+
+
+def derive_tracking_code(place_code: str, name: str, flat: str) -> str:
+    """Return a code that only this session can get, and that a double click does not change."""
+    page_token = request.form.get("once") or secrets.token_hex()
+    submission = [session["csrf_token"], page_token, place_code, name, flat]
+    return base32.of_secret(vault().index("request-code", json.dumps(submission)), LENGTH)
+
+
+def count_application() -> None:
+    """Count an attempt to apply. A whole meeting may apply from one network."""
+    limits = {f"join|{request.remote_addr or ''}": join_rules.PER_ADDRESS, "join": join_rules.IN_ALL}
+    record_attempt(limits, rules.TOO_MANY)
 
 
 def mark_phone(code: str) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -17,14 +18,17 @@ from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
-from micro_projects.community.people.sign_in import resident_views
+from micro_projects.community.people.sign_in import phones, resident_views
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
-from micro_projects.web.context import get_actor_or_none, now
-from micro_projects.web.logout_marker import sign_out_and_redirect
+from micro_projects.web.context import now
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
+
+_RETURNING = ("people.show_application", "people.join", "people.register", "front.home")
+"""The pages that an applicant reopens to see whether they are confirmed."""
 
 bp.add_app_template_global(join_queries.joins_by_link)
 bp.add_app_template_global(applicant_phone.list_held, "list_held_applications")
@@ -51,34 +55,52 @@ def _came_by_link(person_request: PersonRequest) -> bool:
 
 @bp.before_app_request
 def _sign_in_confirmed_applicant() -> Response | None:
-    """Sign a confirmed applicant's phone in on whichever page it opens next."""
+    """Put a confirmed applicant on their phone, whichever page it opens next. The redirect brings the next one."""
     if request.method not in ("GET", "HEAD") or request.blueprint is None or request.path.startswith("/api/"):
         return None
-    is_status_page = request.endpoint == "people.show_application"
-    held = applicant_phone.find_held() if is_status_page else _find_due_application()
-    if held is None or held.application.epoch is None or get_actor_or_none():
-        return None
-    if remembered_phone.is_shared() and not is_status_page:  # its next user may be somebody else
+    confirmed = [held for held in applicant_phone.list_held() if held.application.epoch is not None]
+    if remembered_phone.is_shared() and request.endpoint != "people.show_application":
+        return None  # a counter's next user may be somebody else
+    is_signed_in = bool(confirmed) and current_user.is_authenticated
+    wanted = request.args.get("applicant")
+    confirmed.sort(key=lambda held: (held.token != wanted, held.application.id))
+    held = next((held for held in confirmed if _has_room(held.application.person_id or 0)), None)
+    if held is None:
         return None
     with begin_write() as at:
         account = join_actions.claim_account(VISITOR, held.application, at)
     applicant_phone.drop_application(held)
-    if account is None:
+    if account is None or not resident_views.remember_resident(account, at, shown_policy=held.policy):
         return None
-    resident_views.sign_in_resident(account, at, shown_policy=held.policy)
-    next_page = held.next_page if is_status_page else same_site(request.full_path.rstrip("?"), "")
-    if held.application.way == "recovered":
-        return redirect(url_for("counter.review_own_actions", next=next_page or None), 303)
-    return redirect(next_page or url_for("front.home"), 303)
+    is_alone = not is_signed_in and len(confirmed) == 1
+    return redirect(_choose_first_page(held, account.person_id, is_alone=is_alone), 303)
 
 
-def _find_due_application() -> applicant_phone.HeldApplication | None:
-    """Return this phone's earliest confirmed application. While another waits, its applicants choose who signs in."""
-    on_phone = applicant_phone.list_held()
-    if "applicant" in request.args or any(held.waits for held in on_phone):
-        return None
-    confirmed = [held for held in on_phone if held.application.epoch is not None]
-    return min(confirmed, key=lambda held: held.application.id, default=None)
+def _has_room(person_id: int) -> bool:
+    """Return whether a confirmed applicant can get onto this phone without displacing whoever is signed in."""
+    if not current_user.is_authenticated:
+        return phones.has_room_for(person_id)
+    return bool(current_user.until) and phones.fits_beside(list(phones.load_phone().members), person_id)
+
+
+def _choose_first_page(held: applicant_phone.HeldApplication, person_id: int, *, is_alone: bool) -> str:
+    """Return the page that says "confirmed" if the applicant came back to look, or else the page that they opened."""
+    own_page = same_site(request.full_path.rstrip("?"), "")
+    is_proposing = request.endpoint == "proposals.new" or request.args.get("do") == "propose"
+    is_repeat = is_proposing and any(
+        pending.kind == "propose" for pending in join_queries.list_pending_actions(held.application.id)
+    )
+    came_to_look = is_repeat or (request.endpoint in _RETURNING and "do" not in request.args)
+    next_page = own_page
+    if came_to_look:
+        next_page = held.next_page if is_repeat else same_site(request.args.get("next"), held.next_page)
+    if held.application.way == "recovered" and is_alone and not phones.load_phone().is_shared:
+        return url_for("counter.review_own_actions", next=next_page or None)
+    if not came_to_look:
+        return next_page or url_for("front.home")
+    return url_for(
+        "people.join", confirmed=[*request.args.getlist("confirmed"), person_id], next=next_page or None
+    )
 
 
 @bp.get("/join/status")
@@ -87,7 +109,7 @@ def show_application() -> ResponseReturnValue:
     """Show this phone's check number and what waits for it, or why its application ended."""
     held = applicant_phone.find_held()
     if held is None:
-        return redirect(url_for("front.home" if get_actor_or_none() else "people.join"), 303)
+        return redirect(url_for("people.join"), 303)
     if (activation := find_open_activation(held.code)) is not None:
         return redirect(start_activation(activation, held.next_page), 303)
     pending_actions = join_queries.list_pending_actions(held.application.id) if held.waits else ()
@@ -99,6 +121,8 @@ def show_application() -> ResponseReturnValue:
         number=join_queries.get_check_number(held.application),
         pending=[people_hookspecs.name_pending_action(row) for row in pending_actions],
         next_page=held.next_page,
+        place=db.session.get_one(Place, held.application.request.place_id),
+        checked_at=now() if "checked" in request.args else None,
     )
     return page, {"Cache-Control": "no-store"}
 
@@ -134,7 +158,7 @@ def withdraw_application() -> ResponseReturnValue:
 @bp.post("/join/another")
 @allow("people.register")
 def join_for_another() -> ResponseReturnValue:
-    """Sign out, so that somebody else can join, or use their confirmed application, on this phone."""
+    """Sign out, so that somebody of another flat can join, or use their confirmed application, on this phone."""
     token = request.form.get("applicant")
     next_page = url_for("people.show_application", applicant=token) if token else url_for("people.join")
-    return resident_views.ask_for_password(next_page) or sign_out_and_redirect(next_page)
+    return resident_views.ask_for_password(next_page) or resident_views.sign_out_everybody(next_page)

@@ -102,6 +102,12 @@ class NewHousehold(Form):
     submit = SubmitField(_l("提交社区核对"))
 
 
+class RelativeForm(Form):
+    """Form for the name of somebody who lives in the signed-in resident's flat."""
+
+    name = StringField(_l("家人的姓名"), [required(), at_most(40), CellValidator(cell_types.NAME)])
+
+
 class PastedChat(Form):
     """Form for one check number, or a chat in which applicants posted theirs."""
 

@@ -255,9 +255,8 @@ def claim_account(by: Actor, application: JoinApplication, now: datetime) -> Acc
     application.signed_in_at = application.signed_in_at or now
     account = db.session.get_one(Account, application.person_id)
     is_usable = account.epoch == application.epoch and account.closed_at is None
-    has_role = activation_queries.ties([account.person_id], now)[account.person_id].roles
     is_in_time = now <= application.signed_in_at + join_rules.SIGN_IN_RETRY
-    return account if is_usable and is_in_time and not has_role else None
+    return account if is_usable and is_in_time else None
 
 
 def forget_phones(person_id: int) -> None:

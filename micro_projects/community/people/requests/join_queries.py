@@ -212,6 +212,12 @@ def find_last_recovery(person_id: int) -> datetime | None:
     )
 
 
+def list_last_actions(person_id: int) -> Sequence[PendingAction]:
+    """Return what a resident came to do when they last applied."""
+    last_id = db.session.scalar(select(func.max(JoinApplication.id)).filter_by(person_id=person_id))
+    return list_pending_actions(last_id) if last_id else []
+
+
 def list_pending_actions(application_id: int) -> Sequence[PendingAction]:
     """Return what an applicant came to do, in order."""
     query = select(PendingAction).where(PendingAction.application_id == application_id)

@@ -1,5 +1,6 @@
 """What a resident's phone says and does while they wait, share it, or lose their sign-in."""
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -40,7 +41,7 @@ def follow_link(browser, page, words):
     return browser.get(before.rpartition('href="')[2].partition('"')[0].replace("&amp;", "&"))
 
 
-def test_couple_on_one_phone_both_support_and_sign_in_in_turn(app, council):
+def test_couple_on_one_phone_both_support_and_switch_with_one_tap(app, council):
     phone, first_line = apply(app, "何苗", "9栋901", SUPPORT)
     assert "何苗的附议尚未计入" in phone.get(PAGE).text
     assert "何苗" not in open_browser(app).get(PAGE).text
@@ -52,10 +53,21 @@ def test_couple_on_one_phone_both_support_and_sign_in_in_turn(app, council):
     confirm(council.people["worker"], [first_line, read_chat_line(status)])
     assert count_supports(app) == 2
 
-    assert "当前登录的是何" in phone.get("/join").text
-    password_page = phone.submit("/join/status", "/another")
-    phone.submit(password_page, "/sign-out")
-    assert "当前登录的是罗" in phone.get("/join").text
+    welcome = phone.get("/join")
+    assert all(f"{name}已获确认" in welcome.text for name in ("何苗", "罗青"))
+    assert welcome.text.count("已办理：") == 2
+    other = re.search(r'name="person" value="(\d+)"', welcome.text)[1]
+    phone.submit(welcome, "/switch", person=other)
+    assert "换成何苗" in phone.get("/join").text
+
+
+def test_confirmed_proposer_is_told_so_instead_of_getting_an_empty_form(app, council):
+    lamp = {"title": "东门补装路灯", "problem": "夜里太黑。", "wish": "补两盏灯。", "location": "东门"}
+    phone, line = apply(app, "何苗", "9栋901", f"/c/{PLACE}/2026/proposals/new", **lamp)
+    confirm(council.people["worker"], [line])
+    welcome = phone.get(f"/c/{PLACE}/2026/proposals/new").text
+    assert "已办理：提交提案" in welcome
+    assert f'href="/c/{PLACE}/2026/proposals/new"' in welcome.partition("join-open")[2]
 
 
 def test_old_phone_is_told_of_a_recovery_and_the_owner_can_support_again(app, clock, council):

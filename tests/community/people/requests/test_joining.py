@@ -62,9 +62,54 @@ def test_confirmed_phone_is_signed_in_and_returns_to_its_page(app, staff):
     assert not is_signed_in(browser)
     residents = count_residents(app)
     staff.submit(paste(staff, [line]), "/confirm")
-    assert browser.get("/join/status").path == "/help"
+    welcome = browser.get("/join/status").text
+    assert "刘芳已获确认" in welcome
+    assert 'href="/help">继续刚才的事' in welcome
     assert is_signed_in(browser)
     assert count_residents(app) == residents
+
+
+def test_confirmed_resident_is_signed_in_whenever_they_return_within_the_year(app, staff, clock):
+    phones, lines = zip(*(apply(app, *resident) for resident in LISTED[:2]), strict=True)
+    confirm(staff, lines)
+    clock.forward(timedelta(days=364))
+    assert is_signed_in(phones[0])
+    clock.forward(timedelta(days=2))
+    assert not is_signed_in(phones[1])
+
+
+def test_waiting_page_says_how_far_the_application_is_and_whom_to_ask(app, staff):
+    browser, line = apply(app, "刘芳", "6栋302")
+    page = browser.get("/join/status?checked=1").text
+    assert all(words in page for words in ("还差一步", "尚未确认。", "问发链接的工作人员"))
+    paste(staff, [line])
+    assert "工作人员已收到您的核对号" in browser.get("/join/status").text
+
+
+@pytest.mark.essential
+def test_signed_in_resident_applies_for_a_relative_of_their_own_flat_only(app, staff):
+    phone = admit(app, staff, "刘芳", "6栋302")
+    form = phone.get("/join/relative").form("/relative")
+    line = read_chat_line(
+        phone.client.post(form.action, data=form.values | {"name": "马强", "household": "5栋101"})
+    )
+    assert line.startswith("马强 6栋302")
+    confirm(staff, [line])
+    welcome = phone.get("/join").text
+    assert all(words in welcome for words in ("马强已获确认", "换成马强"))
+    assert open_browser(app).get("/join/relative").path == "/join"
+
+
+def test_applicant_of_another_flat_stays_off_the_phone_until_its_user_leaves(app, staff):
+    phone, first = apply(app, "刘芳", "6栋302")
+    second = read_chat_line(phone.submit("/join?applicant=new", name="张明", household="5栋101"))
+    for line in (first, second):
+        confirm_one(staff, line)
+    assert "换成张明" not in phone.get("/join").text
+    status = phone.get("/join/status")
+    assert "本机已有他人登录" in status.text
+    phone.submit(phone.submit(status, "/another"), "/sign-out")
+    assert "张" in phone.get("/join").text.partition("join-done")[2][:600]
 
 
 def test_form_answers_alike_whoever_is_listed_and_staff_pages_hold_no_number(app, staff):

@@ -1,0 +1,16 @@
+"""What is open to a resident who has just joined."""
+
+from __future__ import annotations
+
+from micro_projects.community.places.models import Place
+from micro_projects.portal import pages
+from micro_projects.portal.blueprint import bp
+from micro_projects.portal.progress import SuggestedAction
+from micro_projects.web.context import get_actor_or_none, now
+
+
+@bp.app_template_global("suggest_community_action")
+def _suggest_community_action(place: Place) -> SuggestedAction | None:
+    """Return the main action of the community's own page, so that the two never disagree."""
+    action: SuggestedAction | None = pages.community(place, get_actor_or_none(), now())["open_now"]
+    return action
