@@ -1,7 +1,7 @@
 #!/bin/sh
 # Install or upgrade from this offline bundle: [PYTHON=…] sh install.sh [FOLDER]. See docs/admin/offline.md.
 set -eu
-bundle=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
+bundle=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 target=${1:-/opt/micro-projects}
 
 fail() {
