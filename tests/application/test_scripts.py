@@ -15,6 +15,7 @@ from support.code import OURS, ROOT
 pytestmark = pytest.mark.integration
 
 COMMANDS = {
+    "check_server.py --help": (0, "--by-hand"),  # only its usage: it needs root and the network
     "disclosures.py": (0, ""),
     "environment.py": (1, "run|test|docs"),  # only its usage: installing needs the network
     "migration.py add_nothing": (1, "No migration was written"),

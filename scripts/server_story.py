@@ -1,0 +1,243 @@
+"""What check_server.py plays: a volunteer's commands, and the council's pages over HTTPS."""
+
+from __future__ import annotations
+
+import json
+import re
+import ssl
+import sys
+import time
+from dataclasses import dataclass
+from html import unescape
+
+import httpx
+from throwaway_debian import DOMAIN, OTHER_DOMAIN, ROOT, S3, SFTP, Network, wait_for
+
+sys.path.insert(0, str(ROOT / "tests"))
+
+from micro_projects import __version__
+from micro_projects.community.people.sign_in import two_step_rules
+from support.walker import FormClient, Page
+
+SCRIPT = "sh micro-projects/installers/server.sh"
+UNPACK = "rm -rf micro-projects && tar xf micro-projects.tar.gz"
+PASSWORD = "一句好记的话，只有我知道"
+ADMINISTRATOR = "陈一"
+RESIDENT = "欧阳秀英"
+COUNCIL = {
+    "members": "陈一\n林二\n黄三\n周四\n吴五",
+    "admin": ADMINISTRATOR,
+    "moderator": ADMINISTRATOR,
+    "worker": "王工",
+    "officer": "赵批",
+    "district": "钱复",
+    "finance": "孙财",
+    "affairs": "李监",
+    "auditor": "李监",
+}
+NEXT_VERSION = "99.0.0"
+MIGRATION = """
+from alembic import op
+revision = "{revision:04d}"
+down_revision = "{previous:04d}"
+def upgrade():
+    for statement in {statements!r}:
+        op.execute(statement)
+"""
+
+
+class Browser(FormClient):
+    """One person's browser, which trusts only the network's certificate authority."""
+
+    def __init__(self, network: Network, domain: str = DOMAIN) -> None:
+        trust = ssl.create_default_context(cafile=network.authority)
+        self.client = httpx.Client(
+            base_url=f"https://{domain}", verify=trust, trust_env=False, follow_redirects=True, timeout=120
+        )
+
+    def close(self) -> None:
+        """Drop the cookies that end with the browser."""
+        self.client.cookies.jar.clear_session_cookies()
+
+
+@dataclass
+class Council:
+    """What the people hold, outside the server."""
+
+    phone: Browser
+    two_step_secret: str
+    last_step: int
+
+
+def report(text: str) -> None:
+    """Print what has just been shown."""
+    print(f"{time.strftime('%H:%M:%S')} ok  {text}", flush=True)
+
+
+def install(network: Network) -> str:
+    """Fail in three ways, then install; return the setup code."""
+    run = network.run_on_server
+    run(f"{UNPACK} && mkdir /etc/caddy && touch /etc/caddy/Caddyfile")
+    assert "another site" in run(f"{SCRIPT} install {DOMAIN}", exit_code=1)
+    run("rm -r /etc/caddy && test ! -e /var/lib/micro-projects")
+    assert "DNS does not know" in run(f"{SCRIPT} install unknown.test", exit_code=1)
+    assert "No certificate" in run(f"{SCRIPT} install storage.test", exit_code=1)
+    report("refused another site, an unknown domain and a domain that leads elsewhere")
+    output = run(f"{SCRIPT} install {DOMAIN}")
+    run("systemctl is-active micro-projects-backup.timer certbot.timer apt-daily-upgrade.timer")
+    report(f"installed on {run('. /etc/os-release && echo $PRETTY_NAME').strip()}")
+    return re.findall(r"setup code (\S+)", output)[0]
+
+
+def set_up_council(network: Network, setup_code: str) -> Council:
+    """Run the wizard, set up two-step verification and admit a resident."""
+    admin = Browser(network)
+    admin.submit("/start", code=setup_code)
+    page = admin.submit("/start/community", name="柳荫社区", budget="20万", preset="standalone")
+    page = admin.submit(admin.submit(page, **COUNCIL), password=PASSWORD)
+    secret = page.form(names=frozenset({"secret"})).values["secret"][0]
+    step = int(time.time()) // two_step_rules.SECONDS
+    admin.submit(page, password=PASSWORD, code=two_step_rules.code(secret, step))
+    admin.submit(admin.submit("/c/SQ-LY/roll/import", pasted=f"{RESIDENT}\t5栋302"), "/confirm")
+    phone = Browser(network)
+    page = phone.submit("/join", name=RESIDENT, household="5栋302")
+    line = unescape(re.findall(r'id="chat-line"\s+value="([^"]+)"', page.text)[0])
+    page = admin.submit("/c/SQ-LY/requests", lines=line)
+    admin.submit(page, "/confirm", chosen=page.form("/confirm").choices["chosen"])
+    phone.get("/join/status")
+    council = Council(phone, secret, step)
+    check_people(network, council)
+    report("set up a council over HTTPS, with two-step verification, and admitted a resident")
+    return council
+
+
+def sign_in_administrator(network: Network, council: Council, domain: str = DOMAIN) -> Browser:
+    """Sign in with the password and an unused code."""
+    admin = Browser(network, domain)
+    page = admin.submit("/sign-in", login="admin", password=PASSWORD)
+    wait_for("the next code", lambda: time.time() // two_step_rules.SECONDS > council.last_step)
+    council.last_step = int(time.time()) // two_step_rules.SECONDS
+    admin.submit(page, code=two_step_rules.code(council.two_step_secret, council.last_step))
+    return admin
+
+
+def check_people(network: Network, council: Council) -> None:
+    """The resident's phone is still signed in, and the administrator can sign in and read names."""
+    council.phone.close()
+    assert Page(council.phone.client.get("/account")).path == "/account"
+    assert Page(Browser(network).client.get("/account")).path != "/account"
+    assert RESIDENT in sign_in_administrator(network, council).get("/c/SQ-LY/roll").text
+
+
+def check_health(network: Network, domain: str = DOMAIN) -> None:
+    """The site is ready, and `doctor` finds nothing but unannounced holidays."""
+    wait_for("/readyz", lambda: Browser(network, domain).client.get("/readyz").status_code == 200)
+    findings = json.loads(network.run_on_server("micro-projects doctor --json --files 2>/dev/null || true"))
+    assert [finding for finding in findings if finding["check"] != "holidays"] == []
+
+
+def read_sheet(output: str) -> list[str]:
+    """Return the four lines of a printed recovery sheet."""
+    return re.findall(r"^[1-4]\. .*\n +(.*)", output, re.M)
+
+
+def back_up(network: Network) -> list[str]:
+    """Back up to SFTP, hand over to S3 and run the nightly job; return the sheet in use."""
+    run = network.run_on_server
+    assert "could not be used" in run("micro-projects-server offsite", *S3[:2], "wrong", exit_code=1)
+    old_sheet = read_sheet(run("micro-projects-server offsite", *SFTP))
+    assert list(network.folder.glob("sftp/home/*/backups/*/snapshots/*"))
+    report("backed up to SFTP")
+    # The volunteer types the new passphrase back from the screen.
+    typist = r"""timeout 300 sh -c "until grep -sE '^ +(\w{4}-){5}\w{4}$' screen; do sleep 1; done" """
+    output = run(f"{{ cat; {typist}; }} | micro-projects-server offsite >screen; cat screen", "yes", *S3)
+    sheet = read_sheet(output)
+    assert "old copies are deleted" in output, output
+    assert sheet[3] != old_sheet[3]
+    assert not list(network.folder.glob("sftp/home/*/backups/*/data/*/*"))
+    report("handed over to S3 with a new sheet; the old repository is empty")
+    mark = network.disk / "var/lib/micro-projects/last_offsite_copy"
+    copied_at = mark.stat().st_mtime
+    run("systemctl start micro-projects-backup")
+    wait_for("the nightly copy", lambda: mark.stat().st_mtime > copied_at)
+    run("micro-projects-server sheet && ! systemctl is-failed micro-projects-offsite")
+    report("the nightly job sent a copy")
+    return sheet
+
+
+def renew_and_repair(network: Network, council: Council) -> None:
+    """Renew the certificate, reboot and run the installer again."""
+    certificate = network.disk / "var/lib/micro-projects/certificate.pem"
+    first_certificate = certificate.read_text()
+    network.run_on_server("certbot renew --force-renewal --no-random-sleep-on-renew")
+    assert certificate.read_text() != first_certificate
+    network.shut_down()
+    network.boot()
+    check_health(network)
+    assert "The site is running" in network.run_on_server(f"{SCRIPT} install {DOMAIN}")
+    assert "site in use" in network.run_on_server(f"{SCRIPT} restore", exit_code=1)
+    check_people(network, council)
+    report("renewed the certificate, rebooted, and ran the installer again")
+
+
+def restore(network: Network, council: Council, sheet: list[str]) -> None:
+    """Wipe the server, and restore with nothing but the sheet and the software."""
+    settings = network.disk / "etc/micro-projects/environment"
+    secret = re.findall(r"(?m)^MICRO_PROJECTS_SECRET_KEY=(\w+)", settings.read_text())[0]
+    network.replace_server()
+    network.run_on_server(f"{UNPACK} && {SCRIPT} restore", *sheet)
+    assert secret not in settings.read_text()
+    check_health(network)
+    check_people(network, council)
+    network.run_on_server("micro-projects-server backup")
+    report("wiped and restored under a new secret: names, two-step verification and the phone work")
+
+
+def prepare_release(network: Network, *statements: str) -> None:
+    """Unpack the source as a later release, whose one migration runs these statements."""
+    network.run_on_server(UNPACK)
+    source = network.disk / "root/micro-projects"
+    package = source / "micro_projects/__init__.py"
+    package.write_text(package.read_text().replace(__version__, NEXT_VERSION))
+    previous = max(int(path.name[:4]) for path in source.glob("migrations/versions/[0-9]*.py"))
+    migration = MIGRATION.format(revision=previous + 1, previous=previous, statements=statements)
+    (source / f"migrations/versions/{previous + 1:04d}_check.py").write_text(migration)
+
+
+def upgrade(network: Network, council: Council) -> None:
+    """Roll back a release that damages the data, then upgrade to a good one."""
+    run = network.run_on_server
+    read_signed = "cat /var/lib/micro-projects/keys/log-*.checkpoint"
+    signed = run(read_signed)
+    prepare_release(network, "UPDATE account SET epoch = epoch + 1", "CREATE TABLE stray (id INTEGER)")
+    assert "its data are back" in run(f"{SCRIPT} upgrade", exit_code=1)
+    assert __version__ in run("micro-projects --version")
+    check_health(network)
+    check_people(network, council)
+    assert run(read_signed) == signed
+    report("rolled back a release that signed everybody out and left a finding; nothing was signed")
+    prepare_release(network, "SELECT 1")
+    run(f"{SCRIPT} upgrade")
+    assert NEXT_VERSION in run("micro-projects --version")
+    check_health(network)
+    check_people(network, council)
+    report("upgraded")
+
+
+def move_domain(network: Network, council: Council) -> None:
+    """Give the site another domain."""
+    network.run_on_server(f"micro-projects-server install {OTHER_DOMAIN}", "yes")
+    check_health(network, OTHER_DOMAIN)
+    assert RESIDENT in sign_in_administrator(network, council, OTHER_DOMAIN).get("/c/SQ-LY/roll").text
+    report("moved to another domain")
+
+
+def play_story(network: Network) -> None:
+    """Play a server's whole life. A failed step ends the check; commands.log has every command's output."""
+    council = set_up_council(network, install(network))
+    sheet = back_up(network)
+    renew_and_repair(network, council)
+    restore(network, council, sheet)
+    upgrade(network, council)
+    move_domain(network, council)
+    print("The server check passed.")
