@@ -1,7 +1,7 @@
 #!/bin/sh
 # Check the runtime dependencies for known vulnerabilities with pip-audit. Reports them, but never fails.
 set -u
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 said=$(mktemp)
 if .venv/bin/python -m pip_audit --progress-spinner off --timeout 5 --disable-pip --require-hashes \
     --requirement requirements/run.txt >"$said" 2>&1 </dev/null; then

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Install an offline bundle with no package index, and check that it serves the demo: sh scripts/check_bundle.sh FILE
 set -eu
-scripts=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
+scripts=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

@@ -3,7 +3,7 @@
 # Run as root on Debian, with buildah and debootstrap: sh scripts/check_image.sh [ROOTFS]
 # ROOTFS is a Debian 12 tree to use as the base image; by default a new one is made.
 set -eu
-root=$(CDPATH= cd -- "$(dirname -- "$0")/.." && pwd)
+root=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 chmod 755 "$scratch"
@@ -29,5 +29,7 @@ container=$(buildah from --pull-never localhost/micro-projects)
 health_check=$(buildah inspect --format '{{index .Docker.Config.Healthcheck.Test 1}}' "$container")
 start=$(buildah inspect --format '{{range .Docker.Config.Cmd}}{{.}} {{end}}' "$container")
 
+# shellcheck disable=SC2016 # expanded in the container
 buildah run "$container" -- sh -ec '[ "$(id -u)" != 0 ]; [ ! -w /opt/micro-projects ]; id; pg_dump --version'
+# shellcheck disable=SC2086 # $start is several words
 buildah run "$container" -- python3 - --health-check "$health_check" $start <"$root/scripts/check_demo.py"

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Install the programs that `make test-integration` needs: Chromium and a Chinese font, PostgreSQL with PgBouncer
-# and libfaketime, nginx, venv, SeaweedFS (S3-compatible storage) and systemd-analyze.
+# and libfaketime, nginx, venv, SeaweedFS (S3-compatible storage), systemd-analyze, ShellCheck and restic.
 # Installs as root on Debian. Elsewhere it lists what is missing, and the tests that need it are skipped.
-#   scripts/system_packages.sh browser postgres nginx venv storage systemd
+#   scripts/system_packages.sh browser postgres nginx venv storage systemd server
 set -u
 
 wanted=""
@@ -42,6 +42,11 @@ for part in "$@"; do
             ;;
         systemd)
             command -v systemd-analyze >/dev/null 2>&1 || wanted="$wanted systemd"
+            ;;
+        server)
+            for program in shellcheck restic; do
+                command -v $program >/dev/null 2>&1 || wanted="$wanted $program"
+            done
             ;;
         storage)
             # Not in Debian.
