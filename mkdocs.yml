@@ -80,6 +80,7 @@ nav:
           - procedure/default-rules.zh-CN.md
           - procedure/invariants.zh-CN.md
       - 安装与设置:
+          - admin/server.zh-CN.md
           - admin/install.zh-CN.md
           - admin/first-setup.zh-CN.md
           - admin/going-live.zh-CN.md
@@ -89,6 +90,7 @@ nav:
           - admin/existing-projects.zh-CN.md
           - admin/rehearsal.zh-CN.md
   - Administrators:
+      - admin/server.md
       - admin/install.md
       - admin/containers.md
       - admin/offline.md

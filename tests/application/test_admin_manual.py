@@ -41,7 +41,7 @@ def test_every_setting_is_documented():
     assert documented == settings, "Give each setting a row in docs/admin/settings.md"
 
 
-@pytest.mark.parametrize("name", ["install", "first-setup", "rehearsal", "going-live"])
+@pytest.mark.parametrize("name", ["server", "install", "first-setup", "rehearsal", "going-live"])
 def test_chinese_and_english_manuals_give_same_commands(name):
     english, chinese = (
         re.findall(r"```sh\n(.*?)```", (DOCS / "admin" / f"{name}{suffix}").read_text(), re.S)
