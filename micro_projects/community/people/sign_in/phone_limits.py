@@ -13,7 +13,14 @@ _TAKING_PART = frozenset(
         *("proposal.show_similar", "proposal.set_point", "proposal.add_photo", "proposal.remove_photo"),
         *("proposal.submit", "proposal.correct", "proposal.withdraw", "proposal.carry"),
         *("deliberation.read", "deliberation.comment", "deliberation.revise"),
-        *("round.read", "round.mine", "ballot.cast", "evaluation.read", "evaluation.answer"),
+        *(
+            "round.read",
+            "round.mine",
+            "ballot.cast",
+            "ballot.cast_by_code",
+            "evaluation.read",
+            "evaluation.answer",
+        ),
     }
 )
 _PUBLIC_LIFE = frozenset(
@@ -29,6 +36,7 @@ _PUBLIC_LIFE = frozenset(
         *("observer.sign_up", "observer.cancel", "requirement.start", "requirement.sign"),
         *("project.join_activity", "project.say_impression", "supervision.consent", "supervision.withdraw"),
         *("letters.follow", "letters.unfollow", "people.roll_check", "counter.disown"),
+        *("people.holders", "evidence.read", "open_data.read", "indicators.read", "uptime.read"),
     }
 )
 _ENDPOINTS = frozenset({"people.account", "files.photo"})

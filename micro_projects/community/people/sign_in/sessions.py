@@ -119,14 +119,13 @@ def resume_remembered() -> SignedIn | None:
         if request.method == "POST":
             return None
         session.clear()
+    is_new_session = _PHONE_USER not in session
     user = enter_phone_session(member)
     if user is None:
         return None
     phones.renew_cookie()
-    if _PHONE_USER not in session:
-        session[_PHONE_USER] = member.person_id
-        if hookspecs.settle_policy(user.actor, "", now()):  # they see no sign-in form that could tell them
-            session[POLICY_DUE] = True
+    if is_new_session and hookspecs.settle_policy(user.actor, "", now()):  # no sign-in form could tell them
+        session[POLICY_DUE] = True
     return user
 
 
@@ -144,6 +143,8 @@ def enter_phone_session(member: phones.Member) -> SignedIn | None:
         user.limit = phone_limits.NEW_ROLE
     elif phones.load_phone().is_shared:
         user.limit = phone_limits.SHARED
+    if _PHONE_USER not in session:
+        session[_PHONE_USER] = member.person_id
     if user.limit:
         user.actor = replace(user.actor, unread=0)  # the inbox stays closed
         if "_user_id" in session:
