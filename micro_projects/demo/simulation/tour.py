@@ -13,6 +13,7 @@ from random import Random
 from flask import Flask
 
 from micro_projects.community.people.actions import hash_password
+from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.simulation import admissions, checks, post_mishaps, restoring, sweep
 from micro_projects.demo.simulation.catalogue import EVERY_YEAR, choose_mishaps, choose_occasions
 from micro_projects.demo.simulation.engine import Engine
@@ -123,9 +124,12 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
         installation = set_up(scenario, hash_password(PASSWORD), now)
     world = World(app, clock, scenario, installation, rng, say, choose_occasions(EVERY_YEAR, rng) + mishaps)
     if scenario.standalone:
-        admissions.admit_residents(world.get_player("worker"), installation.place, world.open_browser)
+        world.phones = admissions.admit_residents(
+            world.get_player("worker"), installation.place, world.open_browser
+        )
         world.report("worker", "admits the residents by name, flat and check number")
-        with app.app_context():
+        with app.app_context(), begin_write():
+            admissions.label_accounts(place_queries.place(installation.place).id, world.phones)
             installation.public_names.update(load_public_names())
     return world
 

@@ -73,6 +73,8 @@ class World:
     posts: list[MarkedPost] = field(default_factory=list)
     expects_redaction: bool = False
     """Whether the officers may have a redaction to request or confirm, which the board does not show."""
+    phones: dict[str, Player] = field(default_factory=dict)
+    """Residents without a password, at the phones on which they applied, by login."""
 
     @property
     def now(self) -> datetime:
@@ -94,6 +96,8 @@ class World:
             self.players |= admissions.use_slips(codes, self.open_browser)
             if self._is_locked_out(login):
                 return self.open_browser(login)
+        if login in self.phones:
+            return self.players.setdefault(login, self.phones[login])
         if login not in self.players:
             player = self.players[login] = self.open_browser(login)
             # A remembered resident would be signed out on becoming a supervisor.
