@@ -9,6 +9,9 @@ from dataclasses import dataclass
 from micro_projects.community.people.roll.flat_rules import folded, split_flat
 from micro_projects.community.people.roll.household_rules import door_order
 
+_MOST_FOUNDERS = 30
+"""With a longer roll, importing a list is no longer the first thing to do."""
+
 
 @dataclass(frozen=True, slots=True)
 class Share:
@@ -42,7 +45,7 @@ class TakeUp:
         done = (self.has_list, is_invited, self.admitted > 0)
         if self.waiting:
             current = 2
-        elif self.has_list:
+        elif self.has_list or self.people.total > _MOST_FOUNDERS:
             current = None if is_invited else 1
         else:
             current = None if self.applied else 0  # a council without a list can admit people one by one

@@ -21,7 +21,7 @@ PAGE = "/c/FT-LH/residents"
     ("recorded", "states"),
     [
         ({}, "now next next"),
-        ({"people": Share(2, 300)}, "now next next"),
+        ({"people": Share(2, 300)}, "next now next"),
         ({"has_list": True}, "past now next"),
         ({"has_list": True, "waiting": 1}, "past next now"),
         ({"has_list": True, "applied": 1}, "past past next"),
