@@ -110,7 +110,7 @@ def test_slip_code_ending_in_year_is_recognized_as_slip():
 def test_worker_finds_resident_and_seconds_on_their_behalf(client, story):
     sign_in(client)
     assert client.get("/counter").headers["Location"] == COUNTER
-    assert 'href="/counter"' in client.get("/desk").get_data(as_text=True)
+    assert 'href="/counter"' in client.get("/c/FT-LH/residents").get_data(as_text=True)
     entry, name = nth_resident(200)
     number = f"DEMO{200:08d}"
     opened = client.post(COUNTER, data={"q": number})

@@ -115,7 +115,7 @@ def test_finding_is_raised_answered_and_partly_recovered_in_browser(page, live_s
     assert "¥400.00" in page.inner_text("main dl")
     reader.check_accessibility()
     page.set_viewport_size({"width": 1280, "height": 800})
-    page.click(".nav summary")
+    page.locator(".nav a[href$='/objections']:visible").click()
     page.click("a[href='/reports/findings']:visible")
     page.wait_for_load_state()
     assert "¥800.00" in page.inner_text("main table")

@@ -30,7 +30,8 @@ def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, clie
 
     client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
     page = client.get("/desk").text
-    assert f"初审{MOST + 1}件提案" in page
+    assert f"其余{MOST + 1 - 3}项" in page
+    assert page.count('data-step="proposal.screen"') == MOST
     assert f"仅列出最紧急的 {MOST} 项" in page
     assert [task["code"] for task in find_task_lines(officer, story.now, "proposal.screen")] == [
         proposal.code for proposal in first

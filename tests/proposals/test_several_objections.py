@@ -47,7 +47,7 @@ def test_officer_who_upheld_objection_handles_others_but_not_those_to_correction
     proposal, first, second = file_two_objections(story, visits)
     who = visits.handler(first)
     visits.decides(first, "fact")
-    assert second.rpartition("/")[2] in visits.sees(who, "/desk")
+    assert second in visits.opens(who, "/desk").html
     visits.presses(who, second, "/decide", outcome="rejected", answer="不成立。")
     third = visits.objects("resident04", latest_notice(proposal, "D1"), proposal.code)
     lines = find_task_lines(story.as_(who), story.now, third.rpartition("/")[2])

@@ -15,6 +15,7 @@ from micro_projects.reports.compliance import cache, rules
 from micro_projects.reports.compliance.rules import Cell, Check
 from micro_projects.reports.review import mark_rules
 from micro_projects.web.transactions import begin_write
+from support.statements import record_statements
 from support.terms import takes_office
 
 
@@ -140,3 +141,17 @@ def test_auditor_of_two_areas_can_choose_either(works):
     page = read_page(works, login="resident50")
     assert works.project.title in read_marks(page)[1]
     assert page.xpath("//a[@href='/audit?area=FT-XM']")
+
+
+@pytest.mark.founded
+def test_grid_needs_no_more_queries_for_more_projects(works):
+    visits = Visits(works.app, works.clock)
+    counts = []
+    for titles in (["修补路面"], ["更换路灯", "粉刷楼道", "补种绿化"]):
+        for title in titles:
+            works.born(title=title)
+        visits.sees("auditor", "/audit")
+        with record_statements() as statements:
+            visits.sees("auditor", "/audit")
+        counts.append(len(statements))
+    assert counts[0] == counts[1]

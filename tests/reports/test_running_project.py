@@ -51,7 +51,7 @@ def test_overdue_project_appears_in_overview_and_officer_tasks(works, app):
     for login, chases in (("officer", True), ("district", True), ("worker9", False)):
         client = app.test_client()
         client.post("/sign-in", data={"login": login, "password": PASSWORD})
-        assert client.get("/desk").text.count(f"督办逾期项目{works.code}") == chases
+        assert client.get("/desk").text.count(f'data-step="project.chase" data-code="{works.code}"') == chases
 
 
 @pytest.mark.fast

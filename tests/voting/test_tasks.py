@@ -77,4 +77,4 @@ def test_paper_entry_task_appears_once_despite_uncounted_print_runs(voting: Voti
             [run] = run_actions.order(by, voting.round, 1, now)
             run_actions.print_run(by, voting.round, run, numbers.draw_serials(1, ()), now)
     papers.to_entering(voting)
-    assert sees("worker1", "/desk").count("每张由两人分别录入") == 1
+    assert sees("worker1", "/desk").count("录入纸质选票 ") == 1

@@ -77,7 +77,7 @@ def test_an_outage_shows_everywhere_until_it_ends(visits, cloud, caplog):
     assert send_after(visits).state == "sent"
     assert run_doctor() == ""
     assert "发送正常" in visits.sees("admin", "/delivery")
-    assert 'href="/delivery"' in visits.browser("admin").get("/desk").text
+    assert 'href="/delivery"' in visits.browser("admin").get("/people").text
 
 
 def test_messages_outlast_a_credentials_failure(visits, cloud, caplog):

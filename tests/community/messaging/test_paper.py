@@ -80,7 +80,7 @@ def test_each_household_gets_one_slip(client, story):
     assert "周一" not in text
     page = client.get(AT).text
     assert PRINT not in page
-    assert "无法接收通知" not in client.get("/desk").text
+    assert "送达通知条" not in client.get("/desk").text
     rows = db.session.query(Dispatch).filter_by(channel="paper").all()
     assert [row.state for row in rows] == ["sent"] * 3
     again = print_slips(client, again=rows[0].at.isoformat())

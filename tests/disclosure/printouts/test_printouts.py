@@ -384,7 +384,7 @@ def test_printout_with_outdated_deadline_is_replaced(story, client) -> None:
     form = {"board": "三号楼公告栏", "photo": photo(), "photo_alt": "公告栏上的公示"}
     assert client.post(f"/notices/{code}/report", data=form).status_code == 303  # late: the period runs anew
     assert "须换贴新公示" in client.get(f"/notices/{code}").text
-    assert "请撤下原公示并重新张贴" in client.get("/desk").text
+    assert "重新张贴公示" in client.get("/desk").text
     assert print_all(story) == 1
     sheet = client.get(ADDRESS["a4"].format(code))
     assert hashlib.sha256(sheet.data).digest() != first

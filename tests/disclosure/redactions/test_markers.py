@@ -156,7 +156,7 @@ def test_reversed_hiding_appeals_its_redactions_and_one_decision_restores_them(b
     assert {
         len(redaction_queries.open_appeals(row.id)) for row in redaction_queries.list_in_force(cause)
     } == {1}
-    assert pages.browser("officer2").get("/desk").text.count("裁决对遮盖") == 1
+    assert pages.browser("officer2").get("/desk").text.count('data-step="redaction.decide_appeal"') == 1
 
     pages.sends("officer2", f"{case}/decide", upheld="yes")
     db.session.rollback()

@@ -37,7 +37,7 @@ def assert_asked_to_confirm(here: Neighbourhood, visits: Visits, signal: Service
     """After the answer: by letter, on the desk, and their word counts."""
     here.answer(signal, "worker1")
     assert "已答复，请确认是否解决" in visits.sees(who, "/letters")
-    assert visits.sees(who, "/desk").count("已答复，请确认是否解决") == 1
+    assert visits.opens(who, "/desk").html.count('data-step="matter.reply"') == 1
     visits.presses(who, f"/matters/{signal.code}", "/reply", solved="yes")
     assert here.read(signal).state == "solved"
 

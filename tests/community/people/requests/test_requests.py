@@ -20,7 +20,6 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.queries import same_origin
-from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
@@ -212,7 +211,7 @@ def test_resident_requests_change_of_own_details(client, app, resident):
 def test_undecided_requests_expire(client, app, clock):
     code = submit_request(client)
     sign_in(client, "worker1")
-    assert last_minute(clock.now() + timedelta(days=60), lang="zh") in client.get("/desk").text
+    assert f'datetime="{(clock.now() + timedelta(days=60)).isoformat()}"' in client.get("/desk").text
     client.post("/sign-out")
     clock.forward(timedelta(days=60))
     with app.app_context():

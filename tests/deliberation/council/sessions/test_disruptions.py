@@ -126,7 +126,7 @@ def test_subdistrict_decides_each_referred_item(council: Council) -> None:
         chair.press(f"{here}/chair", "发起表决")
     council.close()
     assert "同意该动议" not in chair.open(here).text
-    assert officer.open("/desk").text.count("对移交街道的第") == 2
+    assert officer.open("/desk").html.count('data-step="session.decide_in_office"') == 2
     long = officer.press(here, "不同意", 422, nth=1, reason="长" * 401)
     assert [str(f.values["reason"]).strip() for f in long.forms if f.action.endswith("/office")] == [
         "",

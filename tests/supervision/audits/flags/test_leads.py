@@ -91,7 +91,9 @@ def test_a_lead_stays_examined_until_reopened_or_a_new_case_appears(town, client
     assert (stale.status_code, "写了很久的说明" in stale.text) == (404, True)
 
 
-def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client):
+def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client, monkeypatch):
+    # An area without projects has no grid; tests/reports/test_glance.py counts that one's queries.
+    monkeypatch.setitem(client.application.jinja_env.globals, "load_audit_grid", lambda paths, leads: None)
     sign_in(client, "auditor")
     today, tomorrow = town.today(), town.today() + timedelta(days=1)
     assert find_links(client, "/audit?since=never&until=9999-12-31")

@@ -101,7 +101,7 @@ def test_an_overdue_finding_escalates_until_it_is_answered(works, visits):
     assert list_task_holders(wait(20), url) == {"finance"}
     visits = wait(1)
     assert list_task_holders(visits, url) == {"finance", "officer", "district"}
-    assert "督办逾期的发现事项" in visits.sees("officer", "/desk")
+    assert "督办逾期问题" in visits.sees("officer", "/desk")
     assert "已提请街道督办" in visits.sees("officer", "/letters")
     assert "已提请" not in visits.sees("district", "/letters")
     for days, reminders in ((12, 1), (1, 1), (20, 2)):

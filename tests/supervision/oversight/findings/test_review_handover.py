@@ -56,7 +56,7 @@ def test_review_passes_to_serving_supervisors_after_raiser_resigns(works: Superv
     visits.presses(other, at, "/hold")
     works.answered(finding_queries.finding(code))
     for who in works.seated():
-        assert f"复查发现事项{code}" in visits.sees(who, "/desk")
+        assert f'data-step="finding.review" data-code="{code}"' in visits.opens(who, "/desk").html
         assert "提出人已经卸任，请您" in visits.sees(who, "/letters")
         assert at in visits.opens(who, "/supervise").html
     for who in (raiser, "affairs", "auditor"):
@@ -88,7 +88,7 @@ def test_affairs_committee_reviews_after_project_closes_and_unblocks_retention(
     visits, at = Visits(works.app, works.clock), f"/findings/{code}"
     assert "已逾期，应由居务监督委员会在" in visits.sees("", at)
     assert "请您复查" not in visits.sees("auditor", at)
-    assert code in visits.sees("affairs", "/desk")
+    assert code in visits.opens("affairs", "/desk").html
     assert "该事项已办结" in visits.presses("affairs", at, "/review", outcome="close").text
     works.requested("retention", 300)
 
@@ -99,10 +99,10 @@ def test_review_passes_between_auditor_and_affairs_when_role_is_vacant(
 ) -> None:
     code, visits = raised_by(works.drawn(), raiser), Visits(works.app, works.clock)
     works.answered(finding_queries.finding(code))
-    assert code not in visits.sees(other, "/desk")
+    assert code not in visits.opens(other, "/desk").html
     leaves_office(works, raiser)
-    assert code not in visits.sees(works.seated()[0], "/desk")
-    assert code in visits.sees(other, "/desk")
+    assert code not in visits.opens(works.seated()[0], "/desk").html
+    assert code in visits.opens(other, "/desk").html
     assert "该事项已办结" in visits.presses(other, f"/findings/{code}", "/review", outcome="close").text
 
 
@@ -121,7 +121,7 @@ def test_successor_in_role_reviews_but_not_their_own_answer(works: SupervisionSc
     assert [
         who
         for who in ("worker1", "resident30", "auditor")
-        if code in visits.sees(who, "/desk").partition("待他人办理")[0]
+        if code in visits.opens(who, "/desk").html.partition("待他人办理")[0]
     ] == ["resident30"]
     assert "请您在" in visits.sees("resident30", "/letters")
     visits.presses("resident30", at, "/review", outcome="close")
@@ -232,7 +232,7 @@ def test_new_reviewer_is_not_notified_of_an_expired_deadline(works: SupervisionS
     [new] = set(works.seated()) - set(before)
     assert finding_queries.finding(finding.code).unreviewed
     assert "提出人已经卸任，请您" not in visits.sees(new, "/letters")
-    assert finding.code in visits.sees(new, "/desk")
+    assert finding.code in visits.opens(new, "/desk").html
 
 
 def test_conflicted_official_reviews_only_their_own_findings(works: SupervisionScenario) -> None:
@@ -305,7 +305,7 @@ def test_auditor_on_area_staff_cannot_take_over_review(works: SupervisionScenari
     takes_office(works.founded, "worker2", "auditor", "FT-LH")
     works.answered(finding_queries.finding(code))
     visits.sends("worker2", f"/findings/{code}/review", 403, outcome="close")
-    assert code not in visits.sees("worker2", "/desk")
+    assert code not in visits.opens("worker2", "/desk").html
     assert "提出人已经卸任，请您" in visits.sees("affairs", "/letters")
     visits.presses("affairs", f"/findings/{code}", "/review", outcome="close")
 
