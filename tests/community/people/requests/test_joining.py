@@ -82,6 +82,8 @@ def test_waiting_page_says_how_far_the_application_is_and_whom_to_ask(app, staff
     browser, line = apply(app, "刘芳", "6栋302")
     page = browser.get("/join/status?checked=1").text
     assert all(words in page for words in ("还差一步", "尚未确认。", "问发链接的工作人员"))
+    assert "查看是否已确认" in browser.get(f"/c/{PLACE}").text
+    assert "查看是否已确认" not in open_browser(app).get(f"/c/{PLACE}").text
     paste(staff, [line])
     assert "工作人员已收到您的核对号" in browser.get("/join/status").text
 
