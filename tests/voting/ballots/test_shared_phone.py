@@ -65,6 +65,7 @@ def test_form_left_open_before_a_switch_casts_nothing(app, voting: VotingScenari
     assert phone.post("/account/switch", data={"person": husband, "csrf_token": token}).status_code == 303
     sent = phone.post(f"{url}/ballot", data={"choices": voting.codes[0], "csrf_token": token})
     assert sent.refusal == "expired_form"
+    assert "不要用浏览器的返回键" in sent.text
 
 
 def test_new_role_holders_phone_still_votes(app, voting: VotingScenario) -> None:

@@ -72,6 +72,7 @@ def load_phone() -> Phone:
     cookie = remembered_phone.read_tokens()
     if cookie is None or cookie.has_expired(now()):
         return Phone()
+    phone: Phone
     loaded_for, phone = request.environ.get(_LOADED, (None, Phone()))
     if loaded_for != cookie.tokens:
         phone = _query_phone(cookie.tokens)

@@ -142,6 +142,21 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
     assert find_reader(phone).roles == frozenset()
 
 
+def test_new_role_holders_phone_keeps_the_five_ways_of_taking_part_and_no_other(inside):
+    with inside.test_request_context():
+        for endpoint in (
+            *("proposals.second", "deliberation.comment", "proposals.new_post", "proposals.submit"),
+            *("voting.cast", "evaluations.answer"),
+        ):
+            assert phone_limits.NEW_ROLE.admits(endpoint), endpoint
+        for endpoint in (
+            *("oversight.report_form", "notices.vote", "voting.give_back", "founding.issue_handover_slips"),
+            *("projects.confirm_claim", "api.authorize", "delivery.choose", "council.observe"),
+        ):
+            assert endpoint in inside.view_functions
+            assert not phone_limits.NEW_ROLE.admits(endpoint), endpoint
+
+
 def test_limits_name_real_permissions_and_no_role(inside):
     for limit in (phone_limits.SHARED, phone_limits.NEW_ROLE):
         assert {TABLE[act].who for act in limit.acts}.isdisjoint({"role", "clock"})
