@@ -33,7 +33,7 @@ def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if names & {"redirect", "sign_out_and_redirect"} or any(
+    if names & {"redirect", "sign_out_and_redirect", "clear_session_and_redirect"} or any(
         map(_is_redirecting_form_handler, ast.walk(tree))
     ):
         return True
