@@ -64,7 +64,7 @@ class RentedServer(Machine):
             shutil.copytree(ROOT / "deploy", release / "share/micro-projects")
             files = "micro_projects/ops/hosting/files"
             shutil.copytree(ROOT / files, release / "lib/python3.11/site-packages" / files)
-        elif call.startswith("certbot"):
+        elif call.startswith("certbot certonly"):
             live = self.root / "etc/letsencrypt/live" / command[-1].removeprefix("--domain=")
             for name in ("fullchain.pem", "privkey.pem"):
                 self.write_file(live / name, name)

@@ -33,6 +33,8 @@ def install_site(machine: Machine, source: Path, typed_domain: str) -> None:
         machine.run_program("micro-projects", "log", "succeed", "--moved", variables=new_address)
     write_settings(machine, domain)
     start_site(machine, domain)
+    if old_domain not in ("", domain):  # its renewal would fail for ever
+        machine.try_program("certbot", "delete", "--non-interactive", f"--cert-name={old_domain}")
     if machine.is_founded():
         print_message("running", domain=domain)
     else:

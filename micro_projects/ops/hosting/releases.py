@@ -44,7 +44,7 @@ def build_release(machine: Machine, source: Path) -> Path:
     if (release / _COMPLETE).exists():
         return release
     print_message("building", release=release.name)
-    pip = (str(release / "bin/python"), "-m", "pip", "install", "--quiet", "--no-cache-dir")
+    pip = (str(release / "bin/python"), "-m", "pip", "install", "--quiet")
     locks = [f"--requirement={source / 'requirements' / name}" for name in ("run.txt", "build.txt")]
     machine.run_program("/usr/bin/python3", "-m", "venv", "--clear", release)
     machine.run_program(*pip, "--require-hashes", "--only-binary=:all:", *locks, failure="pip_failed")

@@ -52,6 +52,7 @@ def upgrade_site(machine: Machine, source: Path, accepted: Collection[str] = ())
     except (StepError, OSError, KeyboardInterrupt) as error:
         if not machine.read_unfinished():
             machine.try_program("systemctl", "start", "micro-projects", "nginx")
+            machine.clear_scratch("way-back")
             raise
         print_text(str(error))
         _roll_back(machine)
