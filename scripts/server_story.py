@@ -8,13 +8,13 @@ import ssl
 import sys
 import time
 from dataclasses import dataclass
-from html import unescape
 
 import httpx
 from throwaway_debian import DOMAIN, OTHER_DOMAIN, ROOT, S3, SFTP, Network, wait_for
 
 sys.path.insert(0, str(ROOT / "tests"))
 
+from builders import joining
 from micro_projects import __version__
 from micro_projects.community.people.sign_in import two_step_rules
 from support.walker import FormClient, Page
@@ -98,12 +98,9 @@ def set_up_council(network: Network, setup_code: str) -> Council:
     secret = page.form(names=frozenset({"secret"})).values["secret"][0]
     step = int(time.time()) // two_step_rules.SECONDS
     admin.submit(page, password=PASSWORD, code=two_step_rules.code(secret, step))
-    admin.submit(admin.submit("/c/SQ-LY/roll/import", pasted=f"{RESIDENT}\t5栋302"), "/confirm")
+    joining.import_list(admin, [(RESIDENT, "5栋302")])
     phone = Browser(network)
-    page = phone.submit("/join", name=RESIDENT, household="5栋302")
-    line = unescape(re.findall(r'id="chat-line"\s+value="([^"]+)"', page.text)[0])
-    page = admin.submit("/c/SQ-LY/requests", lines=line)
-    admin.submit(page, "/confirm", chosen=page.form("/confirm").choices["chosen"])
+    joining.confirm(admin, [joining.read_chat_line(phone.submit("/join", name=RESIDENT, household="5栋302"))])
     phone.get("/join/status")
     council = Council(phone, secret, step)
     check_people(network, council)
@@ -133,7 +130,7 @@ def check_health(network: Network, domain: str = DOMAIN) -> None:
     """The site is ready, and `doctor` finds nothing but unannounced holidays."""
     wait_for("/readyz", lambda: Browser(network, domain).client.get("/readyz").status_code == 200)
     findings = json.loads(network.run_on_server("micro-projects doctor --json --files 2>/dev/null || true"))
-    assert [finding for finding in findings if finding["check"] != "holidays"] == []
+    assert [finding for finding in findings if finding["check"] != "holidays"] == [], findings
 
 
 def read_sheet(output: str) -> list[str]:

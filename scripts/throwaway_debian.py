@@ -249,10 +249,7 @@ class Network:
         self.shut_down()
         shutil.rmtree(self.disk, ignore_errors=True)
         self._copy_base(self.disk)
-        names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", folder=ROOT)
-        with tarfile.open(self.disk / "root/micro-projects.tar.gz", "w:gz", compresslevel=1) as archive:
-            for name in filter(lambda name: (ROOT / name).is_file(), names.split("\0")):
-                archive.add(ROOT / name, f"micro-projects/{name}")
+        shutil.copy(self.folder / "micro-projects.tar.gz", self.disk / "root")
         self.boot()
         self.run_on_server("update-ca-certificates")
 
@@ -308,11 +305,20 @@ class Network:
         return result.stdout
 
 
+def _pack_source(target: Path) -> None:
+    """Write the checkout, with its uncommitted changes, as the archive that a volunteer is given."""
+    names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", folder=ROOT)
+    with tarfile.open(target, "w:gz", compresslevel=1) as archive:
+        for name in filter(lambda name: (ROOT / name).is_file(), names.split("\0")):
+            archive.add(ROOT / name, f"micro-projects/{name}")
+
+
 @contextmanager
 def start_network(cache: Path, folder: Path) -> Iterator[Network]:
     """Run the services and a fresh server during the block."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(mode=0o700)
+    _pack_source(folder / "micro-projects.tar.gz")
     with ExitStack() as stack:
         network = Network(cache, folder, stack)
         network.start_services()
