@@ -12,6 +12,7 @@ import logging
 import os
 import random
 import re
+import shutil
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -98,8 +99,12 @@ def seeded_random(seed: object) -> Iterator[None]:
 
 
 @pytest.fixture
-def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[Installation]]:
+def worlds(
+    databases: Databases, run_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[list[Installation]]:
     """Both, with an open round and nobody's ballot yet."""
+    usage = shutil.disk_usage(tmp_path)  # /admin/health shows free space, which other programs change
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage)
     installations = []
     for name, choices in (
         ("one", lambda n, codes: codes[:2]),
