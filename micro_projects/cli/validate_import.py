@@ -144,18 +144,18 @@ def _validate_roll(data: bytes, options: ValidationOptions) -> ValidationResult:
     choices = options.choices
     parsed = read_list(data, choices) if options.without_ids else read_table(read_workbook(data), choices)
     grids = {row.cells.get("grid", ""): 1 for row in parsed.rows}
-    lines, faults = roll_rules.read(parsed.rows, grids, datetime.now(ZONE).date())
+    today = datetime.now(ZONE).date()
+    minor_lines = sorted({row.line for row in parsed.rows if roll_rules.is_child(row, today)})
+    adults = replace(parsed, rows=[row for row in parsed.rows if not roll_rules.is_child(row, today)])
+    lines, faults = roll_rules.read(adults.rows, grids, today)
     faults += [] if options.without_ids else roll_rules.without_number(lines)
-    minor_lines = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
     labels = {"female": "女", "male": "男", **{band: label for label, band in _AGE_BANDS.items()}}
     rows = [
         {heading: labels.get(str(value), value) for heading, value in cells.items()}
-        for row, cells in zip(parsed.rows, _key_rows_by_heading(parsed, ROLL), strict=True)
-        if row.line not in minor_lines
+        for cells in _key_rows_by_heading(adults, ROLL)
     ]
-    extra_notes = [Note(CHILDREN, {"rows": "、".join(map(str, sorted(minor_lines)))})] if minor_lines else []
-    adult_faults = [fault for fault in (*parsed.faults, *faults) if fault.line not in minor_lines]
-    return _build_result(rows, [*parsed.notes, *extra_notes], adult_faults)
+    extra_notes = [Note(CHILDREN, {"rows": "、".join(map(str, minor_lines))})] if minor_lines else []
+    return _build_result(rows, [*parsed.notes, *extra_notes], [*parsed.faults, *faults])
 
 
 _AGE_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}

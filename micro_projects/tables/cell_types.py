@@ -41,6 +41,7 @@ OTHER_UNIT = N_("“%(column)s”的单位为“%(typed)s”，无法读取。�
 NOT_WHOLE = N_("“%(column)s”中的“%(typed)s”不是整数。")
 NOT_NAME = N_("“%(column)s”中的“%(typed)s”含有不能用于姓名的符号。")
 NAME_REMARK = N_("“%(column)s”为“%(typed)s”，括号内的内容无法识别。请只填写姓名。")
+SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，请每人单独填写。")
 NOT_ACCOUNT = N_("“%(column)s”中的“%(typed)s”不是有效账号。")
 NOT_CHOICE = N_("“%(column)s”中的“%(typed)s”无效，只能填写：%(choices)s。")
 
@@ -75,6 +76,7 @@ _DECIMAL_NUMBER = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]
 _TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
 """Matches digits separated by whitespace that is not a thousands separator."""
 _CHINESE_GAP = re.compile(f"(?<=[{text.CJK}{RARE}]) (?=[{text.CJK}{RARE}])")
+_GAP_IN_NUMBERS = re.compile(r"(?<=\d)\s+(?=\d)")
 _KNOWN_REMARK = re.compile(r"\s*[(（](?:户主|本人)[)）]\s*$")  # zh only
 _LETTER = rf"(?:(?![{RARE}])[^\W\d_]|[{RARE}])[\ufe00-\ufe0f\U000e0100-\U000e01ef]?"
 _NAME = re.compile(rf"{_LETTER}(?:(?:{_LETTER}|[ ·•・‧.\-'’]){{0,38}}{_LETTER})?")
@@ -272,6 +274,8 @@ def _parse_integer(value: Value, _: ColumnFormat) -> int:
 
 def _parse_household(value: Value, column_format: ColumnFormat) -> str:
     """Parse a household number. Raises `CellError` if a spreadsheet turned it into a date."""
+    if isinstance(value, str):  # 1 1101 is not 11 101
+        value = _GAP_IN_NUMBERS.sub("-", value)
     stripped, stored_as_text = _read_identifier_text(value, column_format)
     if not stored_as_text and _LIKE_DATE.fullmatch(stripped):
         raise CellError(BECAME_DATE, stripped)
@@ -283,6 +287,8 @@ def _parse_name(value: Value, _: ColumnFormat) -> str:
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
     cell_text = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
+    if sum(len(word) > 1 and is_usual_name(word) for word in cell_text.split()) > 1:
+        raise CellError(SEVERAL_NAMES, cell_text)
     name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", cell_text))
     if not _NAME.fullmatch(name):
         raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, cell_text)

@@ -129,8 +129,14 @@ def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) ->
     return read_below(headings.find(book, table, Choices.of(told)), table)
 
 
-def read_below(at: Headings, table: Table) -> ParsedTable:
-    """Parse the rows below located headings, like `read`."""
+def read_below(
+    at: Headings, table: Table, defaults: Mapping[int, Mapping[str, Value] | None] | None = None
+) -> ParsedTable:
+    """Parse the rows below located headings, like `read`.
+
+    `defaults` gives zero-based rows their values for empty cells by column key, or None if the caller reads the row.
+    """
+    defaults = defaults or {}
     last = len(at.sheet.rows)
     while last > at.below and not any(at.sheet.rows[last - 1]):
         last -= 1
@@ -138,8 +144,9 @@ def read_below(at: Headings, table: Table) -> ParsedTable:
     with headings.offer_layouts(at.layouts):
         reader = _RowParser(at, table)
         for number in range(at.below, last):
-            reader.row(number, at.sheet.rows[number])
-        require(reader.rows or reader.faults, NO_ROWS)
+            if (row_defaults := defaults.get(number, {})) is not None:
+                reader.row(number, at.sheet.rows[number], row_defaults)
+        require(reader.rows or reader.faults or defaults, NO_ROWS)
         return reader.result()
 
 
@@ -248,7 +255,7 @@ class _RowParser:
             for row in range(top + 1, min(bottom + 1, len(self.at.sheet.rows)))
         }
 
-    def row(self, number: int, row: Sequence[Value]) -> None:
+    def row(self, number: int, row: Sequence[Value], defaults: Mapping[str, Value]) -> None:
         """Parse one row and record it as data, as skipped (total, footer, repeated heading) or as faults."""
         filled = [
             position
@@ -265,7 +272,7 @@ class _RowParser:
             if len(filled) > 1 and _ONLY_TOTAL.fullmatch(str(row[filled[1]])):
                 self.opened[filled[0]] = row[filled[0]]
             return
-        cells, faults = self._parse(number, row, filled, {})
+        cells, faults = self._parse(number, row, filled, defaults)
         is_footer = any(
             position in self.counted and is_foot(row[position]) for position in range(min(2, len(row)))
         )

@@ -23,6 +23,8 @@ class Fault:
     """The valid answers; empty if any text may be typed."""
     open_ended: bool = field(default=False, compare=False)
     """Whether the options are only suggestions."""
+    sheet: str = ""
+    """The row's sheet, if several are read as one table."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +33,8 @@ class Row:
 
     line: int
     cells: Mapping[str, Any]
+    sheet: str = ""
+    """Its sheet, if several are read as one table."""
 
 
 def strip_formula_prefix(cell: str) -> str:

@@ -14,11 +14,12 @@ from micro_projects.community.next_steps.assignment import (
     offer_to_viewer,
 )
 from micro_projects.community.next_steps.scope import Scope, get_roles
+from micro_projects.community.people.roll.households import list_alike_flats
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.cycles.next_steps import OpenBatch
 from micro_projects.extensions import db
-from micro_projects.kernel.next_steps import NextStep
+from micro_projects.kernel.next_steps import Link, NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.next_steps import OBJECTED
@@ -39,6 +40,7 @@ EARLIER_ROUND = N_("待上一轮表决的提案审定后，在本批次继续表
 label_task("round.vote", NC_("task", "请您投票"), Button.VOTE)
 label_task("round.finish_review", NC_("task", "办结复议"), Button.DECIDE)
 label_task("round.consent_void", NC_("task", "决定是否作废"), Button.DECIDE)
+label_task("round.check_flats", NC_("task", "核对疑似同户"), Button.CHECK)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
@@ -46,6 +48,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
     steps = [*_iter_ballot_steps(scope), *iter_entry_steps(scope)]
     if involves_viewer(scope):
         steps += [step for row in scope.load_once(load_rounds) for step in _iter_round_steps(scope, row)]
+    if scope.viewer is not None and scope.is_for({"worker"}):
+        steps += _iter_flat_checks(scope)
     if scope.viewer is None or scope.reader:
         steps += _iter_proposal_waits(scope)
     return steps
@@ -125,6 +129,23 @@ def _iter_round_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
         yield wait(N_("等待投票截止"), not_before=round_.closes_at)
     elif not row.void_request:
         yield wait(N_("等待议事会确认结果") if round_.state == "counted" else N_("等待计票"))
+
+
+def _iter_flat_checks(scope: Scope) -> Iterator[NextStep]:
+    """Yield a check for each batch whose households are about to vote while some may be listed twice."""
+    batches = {batch.cycle.id: batch for _row, batch in list_in_batches(scope, "deliberating", "advanced")}
+    for batch in batches.values():
+        if batch.ruleset.unit == "household" and (pairs := list_alike_flats(batch.cycle.place_id)):
+            yield assign_step(
+                scope,
+                batch.record,
+                {"worker"},
+                "round.check_flats",
+                N_("名册中有%(count)d对户号可能是同一户，请在投票名册冻结前核对"),
+                Link("people.show_alike_flats", {"place": batch.cycle.url_args["place"]}),
+                facts={"count": len(pairs)},
+                optional=True,
+            )
 
 
 def _iter_proposal_waits(scope: Scope) -> Iterator[NextStep]:

@@ -42,7 +42,7 @@ def read_column_choices(table: Table) -> Choices:
     sheets = dict(_read_changed("sheet", "sheet_kind", "sheet_proposed"))
     return Choices(
         columns,
-        {form["only_sheet"]: READ} if "only_sheet" in form else sheets,
+        {form["only_sheet"]: READ} if form.get("only_sheet") else sheets,
         values,
         dict(zip(form.getlist("sheet"), form.getlist("skip_rows"), strict=False)),
         dict(zip(form.getlist("sheet"), form.getlist("heading_row"), strict=False)),

@@ -72,8 +72,10 @@ def suggest_flags(asked: ColumnQuestions | None, faults: Sequence[Fault] = ()) -
         for fault in faults
         if fault.why == NO_HEADING
     ]
-    if rows := sorted({fault.line for fault in faults} - {0}):
-        flags.append(f"--skip-row {','.join(map(str, rows)) if len(rows) <= MOST_LISTED else 'ROWS'}")
+    for sheet in dict.fromkeys(fault.sheet for fault in faults):
+        if rows := sorted({fault.line for fault in faults if fault.sheet == sheet} - {0}):
+            numbers = ",".join(map(str, rows)) if len(rows) <= MOST_LISTED else "ROWS"
+            flags.append(f"--skip-row {quote(f'{sheet}!{numbers}') if sheet else numbers}")
     return [f"  {flag}" for flag in dict.fromkeys(flags)]
 
 

@@ -66,13 +66,13 @@ def build_preview(
 
 def format_faults(faults: Iterable[Fault], sheet: str = "") -> list[str]:
     """Return row errors as translated lines, one for all the rows that have the same error."""
-    groups: dict[tuple[str, str], tuple[Fault, list[int]]] = {}
+    groups: dict[tuple[str, str, str], tuple[Fault, list[int]]] = {}
     for error in faults:
         # The cell's text does not distinguish errors whose message does not quote it.
         quoted_values = [value for name, value in error.facts.items() if f"%({name})" in error.why]
-        groups.setdefault((error.why, repr(quoted_values)), (error, []))[1].append(error.line)
+        groups.setdefault((error.sheet, error.why, repr(quoted_values)), (error, []))[1].append(error.line)
     return [
-        locate_message(_translate_and_fill(error.why, error.facts), lines, sheet)
+        locate_message(_translate_and_fill(error.why, error.facts), lines, error.sheet or sheet)
         for error, lines in groups.values()
     ]
 

@@ -7,6 +7,7 @@ import secrets
 import sys
 from collections import Counter
 from collections.abc import Container, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -26,10 +27,17 @@ from micro_projects.community.people.activation import slip_pdf
 from micro_projects.community.people.activation.rules import AT_ONCE
 from micro_projects.community.people.integrity import require_own_key
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
-from micro_projects.community.people.roll import file_parser, import_actions, import_comparison, importer
+from micro_projects.community.people.roll import (
+    answer_flags,
+    file_parser,
+    import_actions,
+    import_comparison,
+    importer,
+)
 from micro_projects.community.people.roll.batched_import import BatchedImport
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.file_columns import WITH_HOME
+from micro_projects.community.people.roll.resident_rules import RESTORED
 from micro_projects.community.people.staff_import import RoleLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -37,6 +45,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables.rows import Fault, strip_formula_prefix
 from micro_projects.web.context import now
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.import_commands import explain_refusal, report_reading, stop_at_faults
 from micro_projects.web.import_feedback import TOLD, note, read_command_choices
 from micro_projects.web.import_memory import remember_choices
@@ -56,17 +65,30 @@ def roll() -> None:
 @_FILE
 @click.option("--community", required=True, metavar="PLACE", help="The community's name or code.")
 @click.option("--whole", is_flag=True, help="Remove residents who are not in the file.")
+@click.option(
+    "--answer",
+    "answers",
+    multiple=True,
+    metavar="KEY=ANSWER",
+    help="Answer a question that an earlier run printed.",
+)
 @TOLD
-def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str]) -> None:
+def import_roll(
+    file: Path, community: str, whole: bool, columns: Sequence[str], answers: Sequence[str] = ()
+) -> None:
     """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
     require_own_key()
     place = place_queries.named(community)
     choices = read_command_choices(WITH_HOME, columns, place.code)
+    if answers:
+        given = {key: answer for key, _, answer in (argument.rpartition("=") for argument in answers)}
+        choices = replace(choices, meanings={**choices.meanings, file_parser.SAME_AS: given})
     with explain_refusal(WITH_HOME):
         parsed = file_parser.read(place, _read_import_file(file), now(), choices)
     assert parsed.shown and parsed.shown.asked
     questions = parsed.shown.asked
     _print_notes(parsed.shown.notes)
+    _print_notes(answer_flags.suggest_for_questions(parsed.questions))
     stop_at_faults(parsed.faults, questions)
     if whole and not choices.hidden and any(layout.has_hidden_rows for layout in questions.layouts):
         raise click.UsageError(
@@ -82,7 +104,9 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
             f"import each sheet without --whole, or add --sheet '{questions.sheet}' if that is the whole roll"
         )
     renewal = import_comparison.compare_with_roll(place, parsed.lines)
+    _print_notes(answer_flags.suggest_for_doubts(renewal))
     stop_at_faults(renewal.comparison.faults, questions)
+    _print_notes([translate_message(resident.describe(RESTORED)) for resident in renewal.list_restored()])
     _print_notes([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
     with click.progressbar(length=1, label="Saving rows (they take effect together)", file=sys.stderr) as bar:
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import IO
@@ -27,6 +27,7 @@ from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.file_columns import ROLL
 from micro_projects.community.people.roll.file_parser import ParsedRoll, read
 from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.household_rules import prefix_door_number
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.staff_import import TABLE
 from micro_projects.community.places.calendar_rules import Period
@@ -228,3 +229,27 @@ def is_plain(line: ChatLine, name: str, flat: str) -> bool:
     own_words = re.compile("核对号|check number|[,:;.。、]", re.IGNORECASE)  # zh only
     rest = own_words.sub(" ", _build_name_pattern(name).sub(" ", words, count=1)).strip()
     return not rest or folded(rest) == folded(own_words.sub(" ", to_simplified(flat)).strip())
+
+
+# From community.people.roll.household_rules
+
+
+def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
+    """Yield the lines with the estate, building and staircase prefixed to their door numbers.
+
+    A repeated door without those columns takes the previous row's, as the cells were probably merged.
+    """
+    previous = ("", "")
+    for line in lines:
+        door = line.household
+        is_repeated = door == previous[0] and not any(line.home[:3])
+        full_number = previous[1] if is_repeated else prefix_door_number(door, line.home)
+        previous = (door, full_number)
+        if (
+            full_number != door
+            and len(full_number) <= roll_rules.LONGEST_HOUSEHOLD
+            and not roll_rules.is_none(door)
+        ):
+            yield replace(line, household=full_number, door=door)
+        else:
+            yield replace(line, bare=True) if re.fullmatch("[0-9]+[室房号]?", door) else line  # zh only

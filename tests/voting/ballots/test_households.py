@@ -8,9 +8,11 @@ import pytest
 from sqlalchemy import func, select, text, update
 from sqlalchemy.exc import DatabaseError
 
+from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import resident_actions
+from micro_projects.community.places import queries as place_queries
 from micro_projects.compat.legacy.decision_tasks import list_voting_tasks
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -23,6 +25,7 @@ from micro_projects.voting.codes.actions import VISITOR
 from micro_projects.voting.codes.models import BoothCheckin
 from micro_projects.voting.codes.rules import LETTER_LENGTH, VerifiedCode
 from micro_projects.voting.counting import Ballot
+from micro_projects.voting.next_steps import list_steps
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.results import receipt_queries
 from micro_projects.voting.rounds import queries
@@ -229,3 +232,20 @@ def test_voter_search_accepts_different_spellings_of_household(voting: VotingSce
     for typed in ("93栋0502", "93-502", "９３号楼 502室"):
         assert [voter.code for voter in code_queries.voters(voting.round.id, household=typed)] == [code]
         assert [voter.entry.code for voter in sheet_queries.find_voters(voting.round, typed)] == [code]
+
+
+def test_worker_is_asked_to_check_similar_flats_until_the_roll_is_frozen(story: VotingScenario) -> None:
+    def list_checks() -> list[dict[str, int]]:
+        place = place_queries.community("FT-LH")
+        steps = list_steps(Scope({place.id: place.path}, story.clock.now(), viewer=story.actor("worker1")))
+        return [dict(step.facts) for step in steps if step.name == "round.check_flats"]
+
+    story.open_cycle(unit="household")
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    assert list_checks() == []
+    with begin_write():
+        papers.entry_of(story, "resident01").household = "6栋302"
+        papers.entry_of(story, "resident02").household = "6-1-302"
+    assert list_checks() == [{"count": 1}]
+    story.freeze()
+    assert list_checks() == []

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from flask import current_app, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
@@ -25,6 +27,7 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import publish
 
 
 @bp.get("/c/<place>/requests")
@@ -215,6 +218,7 @@ def confirm_request(place: str, token: str) -> ResponseReturnValue:
             format_refusal_lines(refused),
         ),
         url_for("people.person_requests", place=community.code),
+        within=partial(publish, optional=True),  # shows if the person was removed from the roll
     )
 
 

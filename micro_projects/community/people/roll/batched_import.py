@@ -165,7 +165,9 @@ class BatchedImport:
         ):  # spares the final transaction from scanning every newcomer's audit entry
             found = replace(found, seen=last_audit_id)
         stubs = [
-            import_encryption.Newcomer(resident.line, "", resident.person_id, resident.leaves)
+            import_encryption.Newcomer(
+                resident.line, "", resident.person_id, resident.leaves, restores=resident.restores
+            )
             for resident in incoming
         ]
         return PreparedImport(found, stubs, (), leave, staging)

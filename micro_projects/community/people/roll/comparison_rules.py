@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from micro_projects.community.people.roll.blind_index_rules import PART, part_of, plain
 from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.rules import RollLine, is_none
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.rows import Fault
 
@@ -93,6 +94,11 @@ class Comparison:
         return [change for change in self.changed if what in change.what]
 
 
+def simplify_name(name: str) -> str:
+    """Return the form in which names are compared: their letters, in simplified characters."""
+    return plain(to_simplified(name))
+
+
 def compare(
     brought: Sequence[ImportedLine], standing: Sequence[CurrentResident], *, needs_id_number: bool = True
 ) -> Comparison:
@@ -104,7 +110,7 @@ def compare(
     comparison = Comparison([], unmatched, changed=[], older=[], same=0, faults=[])
     for newcomer in new:
         if newcomer.number is None and needs_id_number:
-            comparison.faults.append(Fault(newcomer.line.line, NO_NUMBER))
+            comparison.faults.append(newcomer.line.build_fault(NO_NUMBER))
         else:
             comparison.new.append(newcomer)
     unchanged_count = 0
@@ -147,9 +153,11 @@ def _pair_by_name(
         return [], [*imported_lines], []
     by_name = defaultdict(list)
     for resident in residents:
-        by_name[plain(resident.name)].append(resident)
+        by_name[simplify_name(resident.name)].append(resident)
     candidates: Mapping[int, list[CurrentResident]] = {
-        index: [resident for resident in by_name[plain(imported.line.name)] if fits(resident, imported)]
+        index: [
+            resident for resident in by_name[simplify_name(imported.line.name)] if fits(resident, imported)
+        ]
         for index, imported in enumerate(imported_lines)
     }
     match_counts = Counter(resident.entry_id for fitting in candidates.values() for resident in fitting)

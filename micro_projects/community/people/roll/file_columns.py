@@ -75,7 +75,25 @@ HOME = Table(
     )
 ).by_key
 """Optional address columns, used only to distinguish households."""
-WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST, warn_about=_GONE)
+OTHER_NAMES = "other_names"
+_ONLY_BY_HEADING = re.compile("(?!)").match
+_FURTHER = (
+    Column("zone", "分期或片区", cell_types.TEXT, looks=_ONLY_BY_HEADING),
+    Column("floor", "楼层", cell_types.TEXT, "层 层号 层数 所在楼层"),
+    Column("age", "年龄", cell_types.TEXT, "出生日期 出生年月 出生年月日 生日", looks=_ONLY_BY_HEADING),
+    Column(OTHER_NAMES, "同户其他人", cell_types.TEXT, looks=_ONLY_BY_HEADING),
+)
+WITH_HOME = Table((*ROLL.columns, *HOME.values(), *_FURTHER), most=MOST, warn_about=_GONE)
+_LIST_HEADINGS = {
+    "name": "居民姓名 名字 业主姓名 业主 业主名称 产权人姓名 产权人 权利人 所有权人 房主 "  # zh only
+    "房主姓名 客户名称 客户姓名 购房人 户主姓名 户主 户名 住户姓名 住户 居住人 承租人 "  # zh only
+    "租户 联系人",  # zh only
+    "household": "房间号 室号 室 房间 楼栋房号 房屋号 房屋 户室 门牌号 门牌 门号 户号 户 户别 户位 "  # zh only
+    "房屋编号 房间编号 房产编号 房产 房屋名称 户编号 家庭编号 房屋地址 房屋坐落 坐落 "  # zh only
+    "住址 家庭住址 现住址 居住地址 现居住地址 家庭地址 详细地址 地址 户籍编号 户口簿号",  # zh only
+    "building": "楼栋号 楼号 栋号 栋 幢号 幢 楼幢 楼座 楼宇 楼栋名称 座 座号 栋数 楼",  # zh only
+    "staircase": "单元号 门栋 门洞 楼门 梯号",  # zh only
+}
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
 """Headings of door numbers, which recur in every building."""
 
@@ -86,3 +104,17 @@ def relax_id_column(table: Table) -> Table:
         replace(column, required=False) if column.key == "national_id" else column for column in table.columns
     )
     return replace(table, columns=tuple(columns))
+
+
+WITHOUT_IDS = replace(
+    WITH_HOME,
+    columns=tuple(
+        replace(
+            column,
+            heading="房号" if column.key == "household" else column.heading,  # zh only
+            aliases=_LIST_HEADINGS.get(column.key, column.aliases),
+        )
+        for column in relax_id_column(WITH_HOME).columns
+    ),
+)
+"""The columns of a list that needs no ID numbers, under the headings that property offices use."""

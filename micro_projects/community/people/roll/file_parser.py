@@ -3,43 +3,41 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from micro_projects import tables
-from micro_projects.community.people.roll import household_rules, rules, typed_list
-from micro_projects.community.people.roll.file_columns import DOORS, HOME, ROLL, WITH_HOME, relax_id_column
-from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.people.roll import rules, sheet_reader, table_list, typed_list
+from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME, WITHOUT_IDS
+from micro_projects.community.people.roll.list_reader import ANSWERS, ParsedList, Question
+from micro_projects.community.people.roll.rules import DoubtfulRow, RollLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.name_matching import shorten_grid
 from micro_projects.kernel.pii import RESIDENT_ID
-from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.cell_types import compact
-from micro_projects.tables.columns import normalize_heading
-from micro_projects.tables.delimited import MARKS, decoded
+from micro_projects.tables.delimited import MARKS
 from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
-from micro_projects.tables.workbook import remove_code_fences
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
 from micro_projects.web.import_feedback import fault as fault_said
 from micro_projects.web.import_questions import ColumnQuestions
 
 SAMPLE = ROLL.sample
-SAME_AS = "same_as"
-"""The key in `Choices.meanings` of staff's answers about namesakes, by `RollLine.label`."""
+SAME_AS = ANSWERS
+BESIDE = sheet_reader.BESIDE
+ALL_NAMESAKES = "namesakes"
+"""The key of the answer for every namesake who has none of their own."""
 _LIST_NUMBER = re.compile(r"^[^\S\n]*(?:[0-9]{1,4}[.．、)）](?![0-9])[^\S\n]*)?", re.MULTILINE)  # zh only
 _GAP_IN_FLAT = re.compile(r"([0-9A-Z](?:号楼|[栋幢座]|单元))[^\S\n]+(?=[0-9]{1,4}(?![0-9]))")  # zh only
-BESIDE = N_(
-    "以下各列仅用于区分住户，不单独保存：%(heading)s。系统将在“房号”“门牌号”前加上小区、楼栋和单元，作为户号。"
-)
 
 
 @dataclass(frozen=True, slots=True)
 class ParsedRoll:
-    """A parsed roll file. Nothing may be imported while it has faults."""
+    """A parsed roll file. `lines` holds only the people who can be imported as they are."""
 
     lines: list[RollLine]
     faults: list[Fault]
@@ -47,6 +45,9 @@ class ParsedRoll:
     """Row numbers of people under 18, who are skipped."""
     shown: ImportPreview | None = None
     """The preview of the first rows, with notes on what was not read."""
+    questions: Sequence[Question] = ()
+    doubtful: Sequence[DoubtfulRow] = ()
+    """The rows that have a fault or an open question."""
 
     def summary(self) -> dict[str, int]:
         """Return the counts of people, households and skipped children."""
@@ -63,61 +64,52 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     community_grids = place_queries.grids(place.id)
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
-    lines, faults = rules.read(table.rows, grids, now.astimezone(ZONE).date())
-    if _is_door_number_heading(table.written["household"]):
-        lines = list(household_rules.with_buildings(lines))
-        preview_pairs = zip(table.rows[:FIRST], lines, strict=False)
-        table = replace(
-            table,
-            rows=[
-                Row(preview_row.line, {**preview_row.cells, "household": roll_line.household})
-                for preview_row, roll_line in preview_pairs
-            ],
-        )
-    children = {fault.line for fault in faults if fault.why == rules.UNDER_AGE}
+    today = now.astimezone(ZONE).date()
+    children = [row.line for row in table.rows if rules.is_child(row, today)]
+    table = replace(table, rows=[row for row in table.rows if not rules.is_child(row, today)])
+    lines, row_faults = rules.read(table.rows, grids, today)
     names = [grid.name for grid in community_grids]
     faults = [
         replace(fault, options=names) if fault.key == "grid" else fault
-        for fault in sorted((*table.faults, *faults), key=lambda fault: fault.line)
-        if fault.line not in children
+        for fault in sorted((*table.faults, *row_faults), key=lambda fault: fault.line)
     ]
-    adults = [line for line in lines if line.line not in children]
-    if answers := tables.Choices.of(told).meanings.get(SAME_AS):
-        adults = [replace(line, same_as=answers.get(line.label, "")) for line in adults]
-    preview = build_preview(table, get_table(place), told, faults)
+    faulty = {(fault.sheet, fault.line) for fault in row_faults}
+    doubtful = [DoubtfulRow(line.name, line.household) for line in lines if (line.sheet, line.line) in faulty]
+    lines = [line for line in lines if (line.sheet, line.line) not in faulty]
+    choices = tables.Choices.of(told)
+    if answers := choices.meanings.get(ANSWERS):
+        lines = [
+            replace(line, same_as=answers.get(line.label, answers.get(ALL_NAMESAKES, ""))) for line in lines
+        ]
+    shown = [Row(row.line, defaultdict(str, row.cells)) for row in table.rows[:FIRST]]
+    preview = build_preview(replace(table, rows=shown), get_table(place), told, faults)
     if (
         not table.layouts
     ):  # a typed list has no columns to ask about, but its answers must reach the next page
-        preview = replace(preview, asked=ColumnQuestions([], [], tables.Choices.of(told), [], []))
-    return ParsedRoll(adults, faults, sorted(children), preview)
+        preview = replace(preview, asked=ColumnQuestions([], [], choices, [], []))
+    return ParsedRoll(lines, faults, children, preview, table.questions, [*table.doubtful, *doubtful])
 
 
-def read_list(data: bytes, told: Mapping[str, str] | None) -> tables.ParsedTable:
+def read_list(data: bytes, told: Mapping[str, str] | None) -> ParsedList:
     """Read a roll that needs no ID numbers: a table, or text with one household a line."""
     choices = tables.Choices.of(told)
-    book = tables.read_workbook(_split_typed_list(data))
-    is_table = (
-        not book.text or choices.columns or any((*choices.heading_rows.values(), *choices.skipped.values()))
-    )
-    typed = None if is_table else typed_list.read_typed_list(remove_code_fences(decoded(data)))
-    return typed or read_table(book, told, needs_id_number=False)
+    book = tables.read_workbook(data)
+    is_table = not book.text or choices.columns or any(choices.heading_rows.values())
+    typed = None if is_table else typed_list.read_typed_list(book.text, choices)
+    return typed or read_table(replace(book, text=_split_typed_list(book.text)), told, needs_id_number=False)
 
 
 def get_table(place: Place) -> tables.Table:
     """Return the columns of a community's roll file."""
-    return WITH_HOME if place.needs_id_number else relax_id_column(WITH_HOME)
+    return WITH_HOME if place.needs_id_number else WITHOUT_IDS
 
 
-def _split_typed_list(data: bytes) -> bytes:
-    """Put tabs between columns that are divided by spaces and perhaps numbered; return other files unchanged."""
-    try:
-        text = data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data
-    if any(mark in text for mark in MARKS + "<\0"):
-        return data
+def _split_typed_list(text: str) -> str:
+    """Put tabs between columns that are divided by spaces and perhaps numbered; return other text unchanged."""
+    if any(mark in text for mark in MARKS):
+        return text
     rows = _GAP_IN_FLAT.sub(r"\1", _LIST_NUMBER.sub("", text)).splitlines()
-    return "\n".join("\t".join(row.split()) for row in rows).encode()
+    return "\n".join("\t".join(row.split()) for row in rows)
 
 
 def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
@@ -132,33 +124,11 @@ def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str
     ]
 
 
-def _is_door_number_heading(heading: str) -> bool:
-    """Return whether the household column holds door numbers, which recur in every building."""
-    name = normalize_heading(heading)
-    return name in DOORS or re.search("^@|门牌|房间|室|(?<!楼栋)房号", name) is not None  # zh only
-
-
 def read_table(
     book: tables.Workbook, told: Mapping[str, str] | None, *, needs_id_number: bool = True
-) -> tables.ParsedTable:
-    """Read the roll table with its address columns, or without them if only they cause errors."""
-    with_home, roll = (WITH_HOME, ROLL) if needs_id_number else map(relax_id_column, (WITH_HOME, ROLL))
-    try:
-        with_address = tables.read(book, with_home, told)
-    except Refused as refused:
-        try:
-            return tables.read(book, roll, told)
-        except Refused:
-            raise refused from None
-    address_headings = [heading for key, heading in with_address.written.items() if key in HOME]
-    if (
-        address_headings
-        and with_address.faults
-        and not (without_address := tables.read(book, roll, told)).faults
-    ):
-        return without_address
-    notes = [tables.Note(BESIDE, {"heading": "、".join(address_headings)})] if address_headings else []
-    return replace(with_address, notes=[*with_address.notes, *notes])
+) -> ParsedList:
+    """Read a workbook into one row for each resident."""
+    return table_list.read_sheets(book, tables.Choices.of(told), needs_id_number=needs_id_number)
 
 
 def _match_grids(

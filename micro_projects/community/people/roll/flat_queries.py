@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection
+from itertools import chain
 from typing import NamedTuple
 
 from sqlalchemy import select, union
@@ -12,8 +13,10 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.blind_index_rules import plain
+from micro_projects.community.people.roll.comparison_rules import simplify_name
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.extensions import db
+from micro_projects.kernel.chinese import list_traditional_spellings
 
 
 class Namesake(NamedTuple):
@@ -29,9 +32,11 @@ class Namesake(NamedTuple):
 def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[Namesake]]:
     """Return the community's current residents of each name, oldest entry first, in two queries.
 
-    Every given name is a key. Spaces, case and width are ignored.
+    Every given name is a key. Spaces, case, width and traditional characters are ignored.
     """
-    marks = {blind_index.mark(community_id, f"name:{plain(name)}") for name in names}
+    simplified = {simplify_name(name) for name in names}
+    spellings = {*map(plain, names), *simplified, *chain(*map(list_traditional_spellings, simplified))}
+    marks = {blind_index.mark(community_id, f"name:{spelling}") for spelling in spellings}
     indexed = select(RollClue.entry_id).where(RollClue.place_id == community_id, RollClue.mark.in_(marks))
     # the scheduler indexes imported entries a little later
     unindexed = select(RollEntry.id).where(RollEntry.has_clues.is_(None), RollEntry.removed_at.is_(None))
@@ -45,5 +50,5 @@ def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[
     by_name: defaultdict[str, list[Namesake]] = defaultdict(list)
     for entry in entries:
         if name := stored_names.get(entry.person_id):
-            by_name[plain(name)].append(Namesake(entry, entry.person_id, name, entry.household))
-    return {name: by_name[plain(name)] for name in names}
+            by_name[simplify_name(name)].append(Namesake(entry, entry.person_id, name, entry.household))
+    return {name: by_name[simplify_name(name)] for name in names}

@@ -27,8 +27,8 @@ _REMARK = re.compile(r"(?<=[0-9室房号])\(?(?:业主|户主|[租住]户|租客
 _DOOR_FIRST = re.compile(r"([0-9]+[室房]),?(.+(?:[栋幢座]|号楼|单元))")  # zh only
 _STAIRCASE_LAST = re.compile(r"([0-9]+[室房号]?)\(([0-9A-Z]+单元)\)$")  # zh only
 _BASEMENT = re.compile(
-    "地下(?=[0-9])|(?:^([^-]*[栋幢座楼元])|(?<=-))-(?=1(?:[0-9]{2}[室房号]?$|层))"
-)  # zh only
+    "地下(?=[0-9])|(?:^([^-]*[栋幢座楼元])|(?<=-))-(?=1(?:[0-9]{2}[室房号]?$|层))"  # zh only
+)
 _SEPARATORS = re.compile("(?:号楼|#楼|[栋幢座#-]|(?<=[0-9])[弄号](?=[0-9]))+")  # zh only
 _STAIRCASE = re.compile("([-楼][0-9A-Z]+)(?:单元|[门梯](?=-?[0-9]))-?")  # zh only
 _LETTERED_BUILDING = re.compile("(?<![0-9A-Z负-])([A-Z])(?=[0-9]+[室房号]?$)")  # zh only
@@ -167,8 +167,10 @@ def pair_alike_flats(flats: Iterable[str]) -> list[tuple[str, str]]:
     """Return the pairs among a roll's flats that may be one flat, the more usual spelling first.
 
     Two flats of well-filled buildings are paired only if they begin and end alike: ``1-1-101`` is not ``11-101``.
+    Serial numbers such as ``0101`` are no doors.
     """
-    buildings = {flat: folded(split_flat(flat).building) for flat in flats if _PARTS.search(folded(flat))}
+    numbered = (flat for flat in flats if _PARTS.search(folded(flat)) and not re.fullmatch(r"0\d+", flat))
+    buildings = {flat: folded(split_flat(flat).building) for flat in numbered}
     sizes = Counter(buildings.values())
     index = FlatIndex(buildings)
     rank = {flat: (-sizes[building], place) for place, (flat, building) in enumerate(buildings.items())}

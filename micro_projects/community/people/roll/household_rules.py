@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from micro_projects.community.people.roll.blind_index_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
-from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.flat_rules import folded, pair_alike_flats, split_flat
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -32,7 +32,6 @@ FURTHER = N_("另有%(count)d处同类情况未列出。")
 
 _PART_SUFFIXES = ("-", "栋", "单元")  # zh only
 """Suffixes for an estate, building and staircase whose name ends in a digit or letter."""
-_BARE_DOOR_NUMBER = re.compile("[0-9]+[室房号]?")  # zh only
 _FIGURES = re.compile("([0-9]+)")
 
 _Location = set[tuple[int, object]]
@@ -45,25 +44,17 @@ def door_order(household: str) -> tuple[list[str | int], str]:
     return [int(part) if place % 2 else part for place, part in enumerate(parts)], household
 
 
-def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
-    """Yield the lines with the estate, building and staircase prefixed to their door numbers.
-
-    A repeated door without those columns takes the previous row's, as the cells were probably merged.
-    """
-    previous = ("", "")
+def group_by_building(lines: Iterable[RollLine]) -> dict[str, dict[str, list[str]]]:
+    """Return the lines' names by building and then by flat, both in door order."""
+    names = defaultdict(list)
     for line in lines:
-        door = line.household
-        full_number = (
-            previous[1]
-            if door == previous[0] and not any(line.home[:3])
-            else _prefix_door_number(door, line.home)
-        )
-        previous = (door, full_number)
-        fits = full_number != door and len(full_number) <= LONGEST_HOUSEHOLD and not is_none(door)
-        if fits:
-            yield replace(line, household=full_number, door=door)
-        else:
-            yield replace(line, bare=True) if _BARE_DOOR_NUMBER.fullmatch(door) else line
+        names[line.household].append(line.name)
+    spellings: dict[str, str] = {}
+    buildings: defaultdict[str, dict[str, list[str]]] = defaultdict(dict)
+    for flat in sorted(names, key=lambda flat: door_order(folded(flat))):
+        building = split_flat(flat).building
+        buildings[spellings.setdefault(folded(building), building)][flat] = names[flat]
+    return dict(buildings)
 
 
 def with_grids(
@@ -94,11 +85,11 @@ def with_grids(
 
 def in_grid(door: str, grid: str) -> str:
     """Prefix a door number with its grid's name, unless the result would be too long."""
-    full_number = _prefix_door_number(door, [compact(grid)])
+    full_number = prefix_door_number(door, [compact(grid)])
     return full_number if len(full_number) <= LONGEST_HOUSEHOLD else door
 
 
-def _prefix_door_number(door: str, home: Sequence[str]) -> str:
+def prefix_door_number(door: str, home: Sequence[str]) -> str:
     """Prefix a door number with the estate, building and staircase that it does not already include."""
     parts = [
         part + suffix if part[-1:].isascii() and part[-1:].isalnum() else part
@@ -245,6 +236,11 @@ def list_household_warnings(
             and other_spelling in imported_households
             and _are_locations_compatible(marks[household], marks[other_spelling])
         ):
+            alike[household] = other_spelling
+    for other_spelling, household in pair_alike_flats(marks):
+        is_imported = household in imported_households or other_spelling in imported_households
+        is_new = household not in alike and alike.get(other_spelling) != household
+        if is_imported and is_new and _are_locations_compatible(marks[household], marks[other_spelling]):
             alike[household] = other_spelling
     return [
         *_truncate_notes([Note(APART, {"household": household}) for household in apart]),

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Sequence
+from functools import lru_cache
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, func, select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.flat_rules import folded, pair_alike_flats
 from micro_projects.community.people.roll.household_rules import Spellings, in_grid
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -50,6 +52,29 @@ def list_spellings(place_id: int, typed: str) -> set[str]:
             if spelling and folded(spelling) == folded(plain)
         ),
     }
+
+
+def list_alike_flats(place_id: int) -> Sequence[tuple[str, str]]:
+    """Return the pairs of a roll's flats that may be one flat, the more usual spelling first."""
+    query = (
+        select(RollEntry.household)
+        .filter_by(place_id=place_id, removed_at=None)
+        .group_by(RollEntry.household)
+    )
+    return _pair_flats(tuple(db.session.scalars(query.order_by(func.min(RollEntry.id)))))
+
+
+@lru_cache(maxsize=16)  # task lists ask again and again about an unchanged roll
+def _pair_flats(flats: tuple[str, ...]) -> Sequence[tuple[str, str]]:
+    return tuple(pair_alike_flats(flats))
+
+
+def list_members(place_id: int, flats: Collection[str]) -> Sequence[RollEntry]:
+    """Return the current entries of these flats, oldest first."""
+    query = (
+        select(RollEntry).filter_by(place_id=place_id, removed_at=None).where(RollEntry.household.in_(flats))
+    )
+    return db.session.scalars(query.order_by(RollEntry.id)).all()
 
 
 def other_grids(entry: RollEntry, household: str = "") -> list[str]:

@@ -16,7 +16,12 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
-from micro_projects.community.people.roll import blind_index, change_detection, import_comparison
+from micro_projects.community.people.roll import (
+    blind_index,
+    change_detection,
+    import_comparison,
+    resident_rules,
+)
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.people.roll.import_encryption import (
@@ -25,6 +30,7 @@ from micro_projects.community.people.roll.import_encryption import (
     PreparedImport,
     StagedEntries,
 )
+from micro_projects.community.people.roll.restore_actions import reinstate_entry
 from micro_projects.community.people.roll.rules import ROLL_MOVED
 from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.db import bulk
@@ -35,8 +41,8 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
-NOT_IN_FILE = N_("不在新导入的名册里")
-MOVED_AWAY = N_("迁到别的社区")
+NOT_IN_FILE = resident_rules.NOT_IN_FILE
+MOVED_AWAY = resident_rules.MOVED_AWAY
 CORRECTED = N_(
     "社区已导入新名册，您的姓名、证件号码或手机号有变动。请在“我的数据”中核对，如有误请立即联系社区。"
 )
@@ -75,6 +81,7 @@ def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
         blind_index.forget([*gone, *leaving])
         apply_corrections(by, place.id, ready.mended, now)
         insert_entries(by, place.id, ready.newcomers, now)
+    _restore_entries(by, ready.newcomers, now)
     counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(comparison.changed)}
     audit_trail.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
@@ -92,6 +99,17 @@ def _remove_entries(by: Actor, entries: Sequence[int], reason: str, now: datetim
         _insert_audit_entries(
             by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now
         )
+
+
+def _restore_entries(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> None:
+    """Restore the entries of the newcomers who were removed from this roll, at the flat that the file gives."""
+    for newcomer in newcomers:
+        if newcomer.restores:
+            entry = db.session.get_one(RollEntry, newcomer.restores, populate_existing=True)
+            entry.household = newcomer.line.household
+            entry.grid_id = newcomer.line.grid_id or entry.grid_id
+            entry.age_band = newcomer.line.age_band or entry.age_band
+            reinstate_entry(by, entry, now)
 
 
 def _activate_staged_entries(place_id: int, staging: StagedEntries, now: datetime) -> None:
@@ -141,6 +159,7 @@ def insert_entries(
                 *staging_values,
             )
             for newcomer in newcomers
+            if not newcomer.restores
         ],
     )
 

@@ -15,7 +15,6 @@ from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.identity import by_phone, phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import change_detection, household_rules, namesake_rules
-from micro_projects.community.people.roll.blind_index_rules import plain
 from micro_projects.community.people.roll.comparison_rules import (
     NUMBER,
     NUMBER_OF_ANOTHER,
@@ -24,9 +23,13 @@ from micro_projects.community.people.roll.comparison_rules import (
     CurrentResident,
     ImportedLine,
     compare,
+    simplify_name,
 )
 from micro_projects.community.people.roll.namesake_rules import Candidate, Doubt
-from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.people.roll.removed_queries import RemovedResident
+from micro_projects.community.people.roll.returning_lines import ReturningLines, find_returning_lines
+from micro_projects.community.people.roll.rules import DoubtfulRow, RollLine
+from micro_projects.community.people.roll.set_aside_rules import SetAside, set_aside_faults
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -83,7 +86,16 @@ class Renewal:
     numberless: Container[bytes | None] = field(default=(), repr=False)
     """The keys of `persons` that were matched only by name and phone."""
     undecided: Sequence[Doubt] = field(default=(), repr=False)
-    """The new lines that may be somebody already listed; each is also a fault."""
+    """The new lines that may be somebody already listed or removed; each is also a fault, or set aside."""
+    returning: ReturningLines = field(default_factory=ReturningLines, repr=False)
+    set_aside: SetAside = field(default_factory=SetAside, repr=False)
+    unused: Container[str] = field(default=(), repr=False)
+    """The labels of the lines that are not imported."""
+
+    def list_restored(self) -> list[RemovedResident]:
+        """Return the removed residents whom the import restores."""
+        restored = self.returning.restored
+        return [restored[imported.key] for imported in self.comparison.new if imported.key in restored]
 
     def guesses(self) -> list[Note]:
         """Return a warning for each new line of the imported roll that was matched to an existing person only by
@@ -110,16 +122,40 @@ class Renewal:
             sorted(resident.entry_id for resident in comparison.gone),
             sorted((change.was.entry_id, sorted(change.what)) for change in comparison.changed),
             sorted(self.elsewhere),
+            *(resident.entry_id for resident in self.list_restored()),
         )
         return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
 
 
-def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
+def compare_with_roll(
+    place: Place,
+    lines: Sequence[RollLine],
+    by: Actor = CLOCK_ACTOR,
+    doubtful: Sequence[DoubtfulRow] | None = None,
+) -> Renewal:
     """Compare the lines that `by` imports with a community's roll, and return the changes (new, gone, changed)
     without writing anything.
 
-    Six queries, plus a few per 500 new or changed residents.
+    Given the file's `doubtful` rows, lines with faults are set aside as well, and nobody is gone whom any may mean.
+    Seven queries, plus a few per 500 new or changed residents.
     """
+    renewal = _compare_lines(place, lines, by, doubtful)
+    vault = queries.vault()
+    answers = {
+        doubt.line.label: namesake_rules.answer_for_all(
+            doubt, vault.index("phone", doubt.line.phone) if doubt.line.phone else None
+        )
+        for doubt in renewal.undecided
+    }
+    if not any(answers.values()):
+        return renewal
+    lines = [replace(line, same_as=answers.get(line.label) or line.same_as) for line in lines]
+    return _compare_lines(place, lines, by, doubtful)
+
+
+def _compare_lines(
+    place: Place, lines: Sequence[RollLine], by: Actor, doubtful: Sequence[DoubtfulRow] | None
+) -> Renewal:
     since = change_detection.get_last_audit_id()
     on_roll = load_current_residents(place.id)
     if any(line.bare for line in lines):
@@ -137,6 +173,10 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
     recognized = namesake_rules.link_officials(
         [imported for imported in comparison.new if imported.key not in persons], officials
     )
+    returning = find_returning_lines(place.id, comparison.new, persons | recognized, numberless)
+    recognized |= {
+        key: resident.person_id for key, resident in returning.restored.items() if key not in persons
+    }
     persons |= recognized
     unproven_ids = [*numberless.values(), *recognized.values()]
     protected_ids = in_office_beyond(by, place.path, unproven_ids, now()) if by.person_id else set()
@@ -150,10 +190,15 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
     if replacements := outdated | in_office:
         imported_lines = [replacements.get(imported, imported) for imported in imported_lines]
         comparison = compare(imported_lines, on_roll, needs_id_number=place.needs_id_number)
-    undecided: list[Doubt] = []
-    if not place.needs_id_number:
-        comparison, undecided = namesake_rules.settle_namesakes(comparison, on_roll, officials, persons)
+    unmatched = {imported.line.label for imported in comparison.new}
+    namesakes = [] if place.needs_id_number else on_roll
+    comparison, undecided = namesake_rules.settle_namesakes(
+        comparison, namesakes, officials, persons, returning.undecided
+    )
     comparison.faults.extend(_find_id_number_clashes(comparison))
+    set_aside = SetAside()
+    if doubtful is not None:
+        comparison, set_aside = set_aside_faults(comparison, lines, undecided, doubtful)
     other_entries = _load_current_entries(list(persons.values()))
     incoming_ids = [person for person in persons.values() if person not in protected_ids]
     keys = _load_person_keys(
@@ -172,6 +217,9 @@ def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK
         respelt,
         numberless,
         undecided,
+        returning,
+        set_aside,
+        (unmatched - {imported.line.label for imported in comparison.new}) | set_aside.labels,
     )
 
 
@@ -205,7 +253,7 @@ def _load_unlisted_officials(place: Place, matched_ids: Container[int]) -> dict[
     by_name = defaultdict(list)
     for official in directory.list_unlisted_holders(place):
         if official.id not in matched_ids:
-            by_name[plain(official.name)].append(Candidate("person", official.id))
+            by_name[simplify_name(official.name)].append(Candidate("person", official.id))
     return by_name
 
 
@@ -228,8 +276,8 @@ def _find_id_number_clashes(comparison: Comparison) -> list[Fault]:
     """Return a fault for each line that would give a resident another person's ID number."""
     lines = [change.now for change in comparison.of(NUMBER)]
     owners = _find_number_owners(lines)
-    rows = sorted(imported.line.line for imported in lines if imported.key in owners)
-    return [Fault(row, NUMBER_OF_ANOTHER) for row in rows]
+    faults = [imported.line.build_fault(NUMBER_OF_ANOTHER) for imported in lines if imported.key in owners]
+    return sorted(faults, key=lambda fault: fault.line)
 
 
 def _strip_phone(imported: ImportedLine) -> ImportedLine:

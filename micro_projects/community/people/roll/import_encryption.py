@@ -37,6 +37,8 @@ class Newcomer:
     shown: str = ""
     wrapped: bytes = field(default=b"", repr=False)
     secrets: Sequence[Secret] = ()
+    restores: int | None = None
+    """Id of their removed entry on this roll, which comes back instead of a new one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +59,7 @@ class IncomingResident:
     number: bytes
     person_id: int | None
     leaves: int | None
+    restores: int | None = None
 
 
 def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
@@ -69,8 +72,10 @@ def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
         person = renewal.persons.get(imported.key)
         other_entry = renewal.elsewhere.get(person) if person else None
         if other_entry is None or arrivals:
+            leaves = other_entry.entry_id if other_entry else None
+            removed = renewal.returning.restored.get(imported.key)
             incoming.append(
-                IncomingResident(imported.line, number, person, other_entry.entry_id if other_entry else None)
+                IncomingResident(imported.line, number, person, leaves, removed.entry_id if removed else None)
             )
     return incoming
 
@@ -96,7 +101,7 @@ def newcomer(one: IncomingResident, key: Key | None = None) -> Newcomer:
     code = secrets.token_urlsafe(9)
     if person is not None:
         new_secrets = sealed(key.wrapped, national_id=line.national_id, phone=line.phone) if key else ()
-        return Newcomer(line, code, person, leaves, secrets=new_secrets)
+        return Newcomer(line, code, person, leaves, secrets=new_secrets, restores=one.restores)
     wrapped = queries.vault().new_key()
     return Newcomer(
         line,

@@ -15,15 +15,16 @@ from micro_projects.community.people.forms import ConfirmRoll, ImportRoll
 from micro_projects.community.people.roll import (
     batched_import,
     file_parser,
+    household_rules,
     import_actions,
     import_comparison,
     importer,
+    namesake_rules,
 )
 from micro_projects.community.people.roll.file_columns import WITH_HOME
 from micro_projects.community.people.roll.file_parser import ParsedRoll
 from micro_projects.community.people.roll.import_comparison import Renewal
 from micro_projects.community.people.roll.import_worker import may_transfer_residents, purpose
-from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
 from micro_projects.community.people.roll.rules import (
     NO_IMPORT,
     PENDING_GONE,
@@ -38,6 +39,7 @@ from micro_projects.tables.rows import Fault
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.import_feedback import (
     ColumnQuestions,
     build_column_questions,
@@ -49,7 +51,9 @@ from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 200
-"""Maximum errors shown; any error rejects the entire file."""
+"""Maximum errors shown."""
+_MOST_FLATS = 5000
+"""Maximum flats listed in the preview; further buildings are left out."""
 MOST_NAMED = 100
 """Maximum residents listed per kind of change."""
 SMALL = 128 * 1024
@@ -111,31 +115,56 @@ def import_roll_post(place: str) -> ResponseReturnValue:
             build_column_questions(file_parser.get_table(community), refused, choices),
             token,
         )
-    renewal = (
-        None if parsed.faults else import_comparison.compare_with_roll(community, parsed.lines, get_actor())
-    )
-    faults = renewal.comparison.faults if renewal else parsed.faults
-    if renewal and faults and len(renewal.undecided) == len(faults):
-        return _render_namesake_page(parsed, renewal, token)
-    if faults or renewal is None:
+    renewal = _compare(community, parsed)
+    questions = parsed.questions[:MOST_NAMED]
+    keys = {
+        *(question.key for question in questions),
+        *(doubt.line.label for doubt in renewal.undecided[:MOST_NAMED]),
+    }
+    if keys - set(request.form.getlist("value_from")):  # what staff saw and left open is set aside
+        return _render_question_page(parsed, renewal, token)
+    faults = [*parsed.faults, *renewal.set_aside.faults]
+    if faults and not keys and all(line.label in renewal.unused for line in renewal.lines):
         return _render_upload_page(
             community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token
         )
     return _render_preview(parsed, renewal, token)
 
 
-def _render_namesake_page(parsed: ParsedRoll, renewal: Renewal, token: str) -> str:
-    """Ask which lines are people already listed. The answers return with the other choices about the file."""
+def _compare(community: Place, parsed: ParsedRoll) -> Renewal:
+    return import_comparison.compare_with_roll(community, parsed.lines, get_actor(), parsed.doubtful)
+
+
+def _render_question_page(parsed: ParsedRoll, renewal: Renewal, token: str) -> str:
+    """Ask about the file's doubtful rows and namesakes. The answers return with the other choices about the file."""
     return render_template(
-        "community/people/roll/roll_namesakes.html",
+        "community/people/roll/roll_questions.html",
         place=renewal.place,
+        questions=parsed.questions[:MOST_NAMED],
         doubts=renewal.undecided[:MOST_NAMED],
-        doubt_count=len(renewal.undecided),
+        open_count=len(parsed.questions) + len(renewal.undecided),
+        namesake_count=sum(map(namesake_rules.is_about_namesakes, renewal.undecided)),
+        returning=renewal.returning,
         file_preview=parsed.shown,
+        answer_fields=_list_answer_fields(parsed),
         token=token,
         answer_key=file_parser.SAME_AS,
-        somebody_else=SOMEBODY_ELSE,
+        all_namesakes=file_parser.ALL_NAMESAKES,
+        answers=namesake_rules,
+        word_note=note,
+        word_message=translate_message,
     )
+
+
+def _list_answer_fields(parsed: ParsedRoll) -> list[tuple[str, str]]:
+    """Return the hidden fields that keep the answers so far while staff change how the file is read."""
+    asked = parsed.shown.asked if parsed.shown else None
+    answers = asked.choices.meanings.get(file_parser.SAME_AS, {}) if asked else {}
+    return [
+        field
+        for key, answer in answers.items()
+        for field in (("value_column", file_parser.SAME_AS), ("value_from", key), ("value_to", answer))
+    ]
 
 
 def _render_preview(
@@ -145,6 +174,8 @@ def _render_preview(
     comparison = renewal.comparison
     may_transfer = may_transfer_residents(get_actor(), renewal)
     roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
+    asked = parsed.shown.asked if parsed.shown else None
+    set_aside = format_faults([*parsed.faults, *renewal.set_aside.faults], asked.sheet if asked else "")
     page = render_template(
         "community/people/roll/roll_confirm.html",
         place=renewal.place,
@@ -161,6 +192,16 @@ def _render_preview(
         in_office=renewal.in_office,
         guesses=[note(warning) for warning in renewal.guesses()],
         household_warnings=[note(warning) for warning in renewal.doubts()],
+        set_aside=set_aside[:MOST_FAULTS],
+        unlisted_count=len(set_aside) - MOST_FAULTS,
+        spared=renewal.set_aside.spared,
+        has_questions=bool(parsed.questions or renewal.undecided),
+        answer_fields=_list_answer_fields(parsed),
+        restored=[translate_message(resident.describe()) for resident in renewal.list_restored()],
+        buildings=household_rules.group_by_building(
+            line for line in renewal.lines if line.label not in renewal.unused
+        ),
+        most_flats=_MOST_FLATS,
         file_preview=parsed.shown,
         max_rows=MOST_NAMED,
         masked=public_name,
@@ -193,13 +234,12 @@ def confirm_roll(place: str) -> ResponseReturnValue:
             leave=bool(form.leave.data),
             arrivals=partial(may_transfer_residents, get_actor()),
             shown=form.shown.data or "-",
+            doubtful=parsed.doubtful,
         )
     except Refused as refused:
         if refused.refusal is not ROLL_MOVED:
             raise
-        return _render_preview(
-            parsed, import_comparison.compare_with_roll(community, parsed.lines, get_actor()), token, refused
-        )
+        return _render_preview(parsed, _compare(community, parsed), token, refused)
     pending_files.drop(token)
     remember_choices(WITH_HOME, choices)
     return redirect(url_for("people.roll", place=community.code, imported=len(prepared.newcomers)), 303)

@@ -90,20 +90,21 @@ def _run_import(roll_import: RollImport, place: Place, by: Actor | None, chain: 
     in_force = roll_import.in_force
     try:
         data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
-        lines = file_parser.read(place, data, now(), Choices.from_json(roll_import.told)).lines
+        parsed = file_parser.read(place, data, now(), Choices.from_json(roll_import.told))
         if in_force is None:
             importer.run_import(
                 by,
                 place,
-                lines,
+                parsed.lines,
                 import_actions.renew_roll,
                 leave=leave,
                 arrivals=partial(may_transfer_residents, by),
                 shown=preview_digest,
                 chain=chain,
+                doubtful=parsed.doubtful,
             )
         else:
-            chain.follow(import_comparison.compare_with_roll(place, lines, by))
+            chain.follow(import_comparison.compare_with_roll(place, parsed.lines, by, parsed.doubtful))
     except Refused as refused:
         log.info(
             "the roll import of community %s was rejected (%s); upload the file again",

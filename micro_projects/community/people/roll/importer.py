@@ -8,12 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime
+from functools import partial
 
 from micro_projects.community.people.roll import import_comparison, import_encryption
 from micro_projects.community.people.roll.batched_import import BatchedImport, is_large
 from micro_projects.community.people.roll.import_comparison import Renewal
 from micro_projects.community.people.roll.import_encryption import PreparedImport
-from micro_projects.community.people.roll.rules import ROLL_BROKEN_OFF, ROLL_MOVED, WRONG_ROLL, RollLine
+from micro_projects.community.people.roll.rules import (
+    ROLL_BROKEN_OFF,
+    ROLL_MOVED,
+    WRONG_ROLL,
+    DoubtfulRow,
+    RollLine,
+)
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
@@ -32,21 +39,20 @@ def run_import(
     arrivals: Callable[[Renewal], bool],
     shown: str = "",
     chain: BatchedImport | None = None,
+    doubtful: Sequence[DoubtfulRow] | None = None,
 ) -> PreparedImport:
     """Import `lines` into a community's roll, calling `write` inside the transaction, and return what was applied.
 
     `leave` removes residents not in the file, and `arrivals` decides whether to transfer people from other rolls.
-    Raises `Refused` if the file has faults or the changes no longer match the confirmed digest `shown`.
+    Given the file's `doubtful` rows, lines with faults are set aside too.
+    Raises `Refused` if faults remain or the changes no longer match the confirmed digest `shown`.
     """
     chain = chain or BatchedImport(by, place)
+    compare = partial(import_comparison.compare_with_roll, place, lines, by, doubtful)
     try:
-        prepared = _import_with_retries(by, place, lines, write, leave, arrivals, shown, chain)
+        prepared = _import_with_retries(by, compare, write, leave, arrivals, shown, chain)
         if prepared.ahead:
-            chain.follow(
-                import_comparison.compare_with_roll(place, lines, by)
-                if _may_need_corrections(prepared)
-                else prepared.renewal
-            )
+            chain.follow(compare() if _may_need_corrections(prepared) else prepared.renewal)
     except Refused as refused:
         chain.end(refused.refusal.code)
         raise
@@ -66,8 +72,7 @@ def _may_need_corrections(prepared: PreparedImport) -> bool:
 
 def _import_with_retries(
     by: Actor,
-    place: Place,
-    lines: Sequence[RollLine],
+    compare: Callable[[], Renewal],
     write: Callable[[Actor, PreparedImport, datetime], None],
     leave: bool,
     arrivals: Callable[[Renewal], bool],
@@ -79,7 +84,7 @@ def _import_with_retries(
     """
     attempts = 0
     while True:
-        renewal = import_comparison.compare_with_roll(place, lines, by)
+        renewal = compare()
         faults = renewal.comparison.faults
         require(not faults, WRONG_ROLL, count=len(faults))
         require(preview_digest in ("", renewal.digest()), ROLL_MOVED)

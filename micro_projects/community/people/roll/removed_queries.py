@@ -14,9 +14,19 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.flat_rules import FlatIndex
-from micro_projects.community.people.roll.resident_rules import ABANDONED, MERGED, STAGED
+from micro_projects.community.people.roll.resident_rules import (
+    ABANDONED,
+    MERGED,
+    MOVED_AWAY,
+    NOT_IN_FILE,
+    REASONS,
+    STAGED,
+    WAS_REMOVED,
+)
 from micro_projects.community.people.rules import VOTE_JOINED
 from micro_projects.extensions import db
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 _BATCH_SIZE = 500
 
@@ -33,6 +43,14 @@ class RemovedResident:
     flat: str
     reason: str
     removed_at: datetime
+
+    def describe(self, message: str = WAS_REMOVED) -> Sentence:
+        """Return a message that says who was removed, when and why."""
+        day = {"day": self.removed_at.astimezone(ZONE).date().isoformat()}
+        reason = (
+            build_message(self.reason) if self.reason in (*REASONS, NOT_IN_FILE, MOVED_AWAY) else self.reason
+        )
+        return build_message(message, name=self.name, household=self.flat, day=day, reason=reason)
 
 
 def find_removed(

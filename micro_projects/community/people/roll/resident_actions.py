@@ -19,6 +19,12 @@ from micro_projects.community.people.roll import blind_index, households, import
 from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.roll.growth import record_growth
+from micro_projects.community.people.roll.removed_queries import (
+    RemovedResident,
+    find_removed,
+    find_removed_people,
+)
+from micro_projects.community.people.roll.restore_actions import reinstate_entry, restore_resident
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -44,7 +50,7 @@ class Details:
 def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollEntry:
     """Add a resident to the roll, reusing an existing person if one matches, and return the entry.
 
-    Raises `Refused` if they are under 18 or already on a roll.
+    A person who was removed from this roll is restored. Raises `Refused` if they are under 18 or already on a roll.
     """
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.derive_age_band_and_sex(said.national_id, now.astimezone(ZONE).date())
@@ -58,19 +64,52 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
         if not in_office_beyond(by, place.path, [person_id], now):
             keep_number(person_id, said.national_id)
     else:
+        slips.warn(
+            *(resident.describe() for resident in list_removed_namesakes(place, said) if said.national_id)
+        )
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
         person_id = person.id
     household, _ = households.match_household(place.id, said.household, said.grid_id)
-    entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
-    audit_trail.write_audit_entry(
-        by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
-    )
-    db.session.flush()
+    if removed := find_removed_people(place.id, [person_id]).get(person_id):
+        slips.warn(removed.describe(resident_rules.RESTORED))
+        entry = db.session.get_one(RollEntry, removed.entry_id)
+        entry.household = household
+        entry.grid_id = said.grid_id or entry.grid_id
+        entry.age_band = band or entry.age_band
+        reinstate_entry(by, entry, now)
+    else:
+        entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
+        audit_trail.write_audit_entry(
+            by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
+        )
+        db.session.flush()
     record_growth(place, by.person_id, "counter", 1, now)
     if corrections.name or corrections.phone:
         correct_resident(by, place, entry, corrections, now)
     else:
         blind_index.put(blind_index.prepare([entry]))
+    return entry
+
+
+def list_removed_namesakes(place: Place, details: Details) -> list[RemovedResident]:
+    """Return the removed residents with this name and flat, other than those whom an ID number tells apart."""
+    claim = (details.name, details.household)
+    removed = find_removed(place.id, [claim])[claim]
+    numbered = (
+        queries.secrets([resident.person_id for resident in removed], "national_id")
+        if removed and details.national_id
+        else {}
+    )
+    return [resident for resident in removed if resident.person_id not in numbered]
+
+
+def restore_with_details(by: Actor, place: Place, entry_id: int, said: Details, now: datetime) -> RollEntry:
+    """Restore a removed resident whom staff recognised, with the ID number and phone that they entered."""
+    entry = db.session.get_one(RollEntry, entry_id)
+    restore_resident(by, place, entry, now)
+    details = Details(national_id=said.national_id, phone=_find_changed_details(entry.person_id, said).phone)
+    if details != Details():
+        correct_resident(by, place, entry, details, now, why="missing")
     return entry
 
 
@@ -148,6 +187,17 @@ def correct_resident(
     db.session.flush()
     blind_index.put(blind_index.prepare([entry]))
     people_hookspecs.resident_corrected.emit(entry.person_id, now)
+
+
+def merge_flats(by: Actor, place: Place, kept: str, merged: str, now: datetime) -> None:
+    """Move everybody from one flat to another that may be the same, as corrections. Raises `Refused` if it is not."""
+    permit(by, "people.mend_resident", place.id, place.path)
+    entries = households.list_members(place.id, [kept, merged])
+    is_pair = len({entry.household for entry in entries}) == 2
+    require(is_pair and compare_flats(kept, merged) is not FlatMatch.DIFFERENT, resident_rules.NOT_ALIKE)
+    for entry in entries:
+        if entry.household == merged:
+            correct_resident(by, place, entry, Details(household=kept), now)
 
 
 def write_phone(person_id: int, phone: str, now: datetime) -> None:

@@ -17,6 +17,8 @@ WHY_NUMBER = {
 """Reasons for correcting an ID number; the audit trail stores the code."""
 REASONS = (N_("迁出本社区"), N_("去世"), N_("重复登记"))
 """Suggested reasons for removal from the roll."""
+NOT_IN_FILE = N_("不在新导入的名册里")
+MOVED_AWAY = N_("迁到别的社区")
 MERGED = N_("重复登记，已合并")
 """The reason for removing a duplicate that was merged into another person."""
 STAGED = "正在导入 "  # zh only
@@ -30,6 +32,10 @@ DIED = re.compile(
 """Matches a reason that says only that the resident died; a longer one may be about someone else."""
 
 MAY_BE_LISTED = N_("名册中已有%(name)s（%(household)s），可能是同一人。如为同一人，请勿重复列入。")
+WAS_REMOVED = N_("%(name)s（%(household)s）已于%(day)s被移出名册，原因：%(reason)s。")
+RESTORED = N_(
+    "%(name)s（%(household)s）已于%(day)s被移出名册，原因：%(reason)s。本次将恢复原记录，原有登录方式不再有效。"
+)
 HERE_ALREADY = Refusal(
     "on_this_roll",
     N_("该居民已在本社区名册中，户号为%(household)s。"),
@@ -39,6 +45,10 @@ ON_ANOTHER_ROLL = Refusal(
     "on_another_roll",
     N_("该居民仍在%(place)s名册中，每人只能列入一个社区的名册。"),
     N_("请先联系%(place)s将其移出，再列入本社区名册。"),
+)
+NOT_ALIKE = Refusal("flats_not_alike", N_("这两个户号已有变动，未作合并。"), N_("请刷新页面后核对名册。"))
+SAY_IF_REMOVED = Refusal(
+    "say_if_removed", N_("名册中曾有同名同房号的居民。"), N_("请在下方选择是否为同一人。"), 422
 )
 NOT_RESTORABLE = Refusal(
     "not_restorable",

@@ -19,18 +19,19 @@ from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import assisted_resident, households, resident_actions, search
 from micro_projects.community.people.roll.blind_index_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
-from micro_projects.community.people.roll.resident_rules import REASONS
+from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
+from micro_projects.community.people.roll.resident_rules import REASONS, SAY_IF_REMOVED
 from micro_projects.community.people.roll.views import get_managed_community, load_full_names
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
-from micro_projects.kernel.refusal import N_, require_found
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web import slips
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import build_message, translate_message
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
@@ -87,9 +88,19 @@ def add_resident_post(place: str) -> ResponseReturnValue:
         outcome = "added" if not number or queries.person_with("national_id", number) else "without_number"
         return url_for("counter.person", place=community.code, code=entry.code, done=outcome)
 
+    def add_or_restore(at: datetime) -> RollEntry:
+        """Add the resident, once staff have said whether a removed namesake is the same person."""
+        details = form.details()
+        removed = {str(each.entry_id) for each in resident_actions.list_removed_namesakes(community, details)}
+        answer = request.form.get("removed", "")
+        if answer in removed:
+            return resident_actions.restore_with_details(get_actor(), community, int(answer), details, at)
+        require(not removed or answer == SOMEBODY_ELSE, SAY_IF_REMOVED)
+        return resident_actions.add_resident(get_actor(), community, details, at)
+
     return handle_form(
         form,
-        lambda at: resident_actions.add_resident(get_actor(), community, form.details(), at),
+        add_or_restore,
         lambda refused: _render_add_page(community, form, format_refusal_lines(refused)),
         build_next_url,
         within=partial(publish, optional=True),
@@ -106,7 +117,16 @@ def _set_grid_choices(form: AddResident | CorrectResidentForm, community: Place)
 def _render_add_page(community: Place, form: AddResident, extra: Any = ()) -> str:
     """Render the page for adding a resident, with the error lines `extra`."""
     _set_grid_choices(form, community)
-    return render_template("community/people/roll/add.html", place=community, form=form, extra=list(extra))
+    removed = resident_actions.list_removed_namesakes(community, form.details()) if extra else []
+    return render_template(
+        "community/people/roll/add.html",
+        place=community,
+        form=form,
+        extra=list(extra),
+        removed={resident.entry_id: resident for resident in removed},
+        removals=[translate_message(resident.describe()) for resident in removed],
+        somebody_else=SOMEBODY_ELSE,
+    )
 
 
 @bp.get("/c/<place>/roll/<code>")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -16,6 +18,8 @@ from micro_projects.tables.rows import Fault, Row
 OF_AGE = 18
 LONGEST_HOUSEHOLD = 30
 _COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
+_BARE_DOOR_NUMBER = re.compile("[0-9]+[室房号]?")  # zh only
+_BORN = re.compile(r"((?:19|20)\d\d)\D?(1[0-2]|0?[1-9])?\D?(\d\d?)?")
 AGE_BANDS = {"18_34": (18, 34), "35_49": (35, 49), "50_64": (50, 64), "65_up": (65, 200)}
 """Inclusive age ranges, used to balance quota draws."""
 
@@ -71,12 +75,27 @@ class RollLine:
     same_as: str = ""
     """Which namesake staff said this is (see `namesake_rules.py`), if they were asked."""
     position: int = 0
-    """How many people the same line of a typed list names before this one."""
+    """How many people the same row names before this one."""
+    sheet: str = ""
+    """The row's sheet, if several are read."""
 
     @property
     def label(self) -> str:
         """What tells this person from the others in the file."""
-        return f"{self.line}.{self.position}" if self.position else str(self.line)
+        row = f"{self.sheet}!{self.line}" if self.sheet else str(self.line)
+        return f"{row}.{self.position}" if self.position else row
+
+    def build_fault(self, why: str, **facts: object) -> Fault:
+        """Return a fault of this person's row."""
+        return Fault(self.line, why, facts, sheet=self.sheet)
+
+
+@dataclass(frozen=True, slots=True)
+class DoubtfulRow:
+    """A row that is set aside. Nobody whom it may mean is removed for being absent from the file."""
+
+    text: str
+    flat: str = ""
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
@@ -84,15 +103,17 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
     lines: list[RollLine] = []
     faults: list[Fault] = []
     line_by_number: dict[str, int] = {}
+    positions: Counter[tuple[str, int]] = Counter()
     for row in rows:
         line, row_faults = _parse_row(row, grids, today)
         if line.national_id in line_by_number:
             row_faults.append(Fault(row.line, _TWICE, {"other": line_by_number[line.national_id]}))
         elif line.national_id:
             line_by_number[line.national_id] = row.line
-        faults += row_faults
-        if lines and lines[-1].line == line.line:
-            line = replace(line, position=lines[-1].position + 1)
+        faults += [replace(fault, sheet=row.sheet) for fault in row_faults]
+        if position := positions[row.sheet, row.line]:
+            line = replace(line, position=position)
+        positions[row.sheet, row.line] += 1
         lines.append(line)
     return lines, faults
 
@@ -112,6 +133,9 @@ def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLin
         row_faults += [Fault(row.line, message) for message in _validate_id_number(number, today)]
     if grid and grid not in grids:
         row_faults.append(Fault(row.line, _GRID, {"grid": grid[:40]}, "grid", grid))
+    if is_child(row, today) and not RESIDENT_ID.fullmatch(number):
+        row_faults.append(Fault(row.line, UNDER_AGE))
+    door = cells.get("door", "")
     band, sex = _derive_age_band_and_sex(number, today)
     return RollLine(
         row.line,
@@ -123,7 +147,26 @@ def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLin
         age_band=cells.get("age_band") or band,
         sex=cells.get("sex") or sex,
         home=_parse_address_parts(cells),
+        door="" if door == household else door,
+        bare=door == household and _BARE_DOOR_NUMBER.fullmatch(door) is not None,
+        sheet=row.sheet,
     ), row_faults
+
+
+def is_child(row: Row, today: date) -> bool:
+    """Return whether a row's ID number, or else its age or date of birth, shows somebody under 18."""
+    number = row.cells.get("national_id", "")
+    if RESIDENT_ID.fullmatch(number):
+        return _validate_id_number(number, today) == [UNDER_AGE]
+    written = compact(row.cells.get("age", ""))
+    if born := _BORN.match(written):
+        return (int(born[1]) + OF_AGE, int(born[2] or 1), int(born[3] or 1)) > (
+            today.year,
+            today.month,
+            today.day,
+        )
+    age = re.fullmatch(r"(\d+)(?:\.\d+)?(?:周?岁半?|(个?月))?", written)  # zh only
+    return age is not None and (int(age[1]) < OF_AGE or bool(age[2]))
 
 
 def _parse_address_parts(cells: Mapping[str, str]) -> tuple[str, ...]:
@@ -177,4 +220,4 @@ def _validate_id_number(number: str, today: date) -> list[str]:
 
 def without_number(lines: Sequence[RollLine]) -> list[Fault]:
     """Return a fault for each line without an ID number."""
-    return [Fault(line.line, _NO_NUMBER) for line in lines if not line.national_id]
+    return [line.build_fault(_NO_NUMBER) for line in lines if not line.national_id]

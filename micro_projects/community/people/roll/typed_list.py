@@ -3,95 +3,196 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from unicodedata import normalize
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import pairwise
 
-from micro_projects.community.people.roll.file_columns import MOST, WITH_HOME
+from micro_projects.community.people.roll import name_rules
+from micro_projects.community.people.roll.address_rules import PLACE_NAME, Address, names_building, read_band
+from micro_projects.community.people.roll.file_columns import MOST, WITHOUT_IDS
+from micro_projects.community.people.roll.flat_rules import split_flat
+from micro_projects.community.people.roll.list_reader import (
+    NO,
+    YES,
+    Household,
+    ListReader,
+    ParsedList,
+    People,
+    Source,
+)
+from micro_projects.community.people.roll.name_rules import is_name, read_names
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.tables import Note, ParsedTable, cell_types
-from micro_projects.tables.columns import CellError, ColumnFormat, normalize_heading
+from micro_projects.kernel.text import clean_line, normalize_width
+from micro_projects.tables import Choices, Note, Sheet
+from micro_projects.tables.columns import CellError, normalize_heading
 from micro_projects.tables.delimited import MARKS
-from micro_projects.tables.reading import NO_ROWS, TOO_MANY_ROWS
-from micro_projects.tables.rows import Fault, Row
+from micro_projects.tables.reading import NO_ROWS, SKIPPED, TOO_MANY_ROWS, is_foot
+from micro_projects.tables.rows import format_rows
 
-_LONGEST_LINE = 120
+WRITTEN = {"name": "姓名", "household": "房号", "phone": "电话"}  # zh only
+"""The columns that a list without headings is read into."""
+_LONGEST_LINE = 400
+_LONGEST_QUOTE = 120
 _HEADING_LINES = 30
-_MOST_TO_CHECK = 200
 _NO_FLAT = N_(
     "“%(typed)s”中没有房号，或不止一个。请改成“张三 6栋302”的样子，每户一行；不是居民的，请删除该行。"
 )
-_NO_NAME = N_(
-    "“%(typed)s”中的姓名无法确定。请删去备注，多个姓名用顿号分开；仍无法读取的，请改用带列名的表格。"
-)
 _WHOSE_PHONE = N_("“%(typed)s”中的电话无法确定。请每人一行，最多填写一个完整的号码。")
 _TITLE = N_("第 %(line)d 行“%(typed)s”视为标题，不导入。")
-_CHECK_NAMES = N_("请核对以下各行读出的姓名：%(names)s")
+_FIRST_NUMBER = N_("“%(typed)s”等行开头的数字是什么？")
+_FIRST_NUMBERS = {YES: Note(N_("楼栋号")), NO: Note(N_("序号"))}
 
 _NUMERAL = "[零〇一二两三四五六七八九十百]"  # zh only
-_UNIT = "(?:号楼|#楼|单元|[栋棟幢座楼层期区号门#/-])"  # zh only
+_UNIT = "(?:号[楼院]|#楼|单元|[栋棟幢座楼樓层期区號号门弄巷排组梯#/-])"  # zh only
 _NUMBER = "(?<![0-9A-Za-z])[A-Za-z]?[0-9]{1,5}[A-Za-z]?(?![0-9A-Za-z])"
 # Numerals that run on from a name could end it, so only a lone one counts there.
-_SPELLED = rf"(?<![^\W园苑区期栋幢座楼元]){_NUMERAL}{{1,3}}|(?<!{_NUMERAL}){_NUMERAL}"  # zh only
+_SPELLED = rf"(?<![^\W园苑区期栋幢座楼元村路街]){_NUMERAL}{{1,3}}|(?<!{_NUMERAL}){_NUMERAL}"  # zh only
+_SIDE = r"[东西南北中左右]{1,2}(?:[户门室]|(?!\w))"  # zh only
+_PART = rf"{_NUMBER}|(?<![A-Za-z])[A-Za-z]|{_SPELLED}|(?<=[栋幢座楼期])(?:[东西南北中]|负\d)"  # zh only
 _FLAT = re.compile(
-    rf"(?:(?:{_NUMBER}|(?<![A-Za-z])[A-Za-z]|{_SPELLED}) ?{_UNIT}[\s,-]*){{0,5}}"
-    rf"(?:{_NUMBER}|(?<=[栋幢座楼元]){_NUMERAL}{{3,4}})"  # zh only
-    r"(?:室|[号房户栋幢座](?!\w)|(?![号房户栋幢座楼年月日]|单元))"  # zh only
+    r"(?:(?<=[巷街路同弄号])[甲乙丙丁])?"  # zh only
+    rf"(?:(?:{_PART}) ?{_UNIT}[\s,-]*|(?<![0-9A-Za-z])[0-9]{{1,2}}[ .,](?=[0-9])){{0,6}}"
+    rf"(?:(?<=[楼层]){_SIDE}|(?:{_NUMBER}|(?<=[栋幢座楼元]){_NUMERAL}{{3,4}})"  # zh only
+    rf"(?:室|号(?![楼院])|{_SIDE}|[房户](?!\w)|(?![号栋幢座楼层年月日岁人口]|单元|户(?!主))))"  # zh only
 )
-_PHONE = re.compile(
-    r"(?:(?<!\d)(?:\+?86[ -]?)?|(?<=\D\d{3})|(?<=\D\d{4}))1[3-9]\d[ -]?\d{4}[ -]?\d{4}(?!\d)"
-    r"|(?<!\d)(?:0\d{2,3}[ -]?)?\d{7,8}(?!\d)"
-)
-_LIST_NUMBER = re.compile(r"\(?\d{1,4} ?(?:[、)]|\.(?!\d+(?![\d栋幢座号#-])))")  # zh only
-_BARE_NUMBER = re.compile(r"\d{1,3}(?:[\s,:]+(?=\D|\d+[栋幢座号#-])|-(?=[^\x00-\x7f]))")  # zh only
-_LABEL = re.compile(r"(?:姓名|房号|(?:联系)?电话|手机号?) ?:|(?<!\w)(?:户主|本人|无)(?!\w)")  # zh only
-_SEPARATOR = re.compile(r"[\t,;:|、。/+()~_\"]|(?<![A-Za-z])[ .-]|[ .-](?![A-Za-z])")  # zh only
-_SPACED_NAME = re.compile(r"(?<!\w)([^\W\x00-\x7f]) +([^\W\x00-\x7f])(?!\w)")
-_ESTATE = re.compile(r"(?<![\w、])\w{1,10}(?:小区|花园|公寓|大厦|[园苑区村路街巷城府湾])[ -]?$")  # zh only
+_LIST_NUMBER = re.compile(r"\(?(\d{1,4}) ?(?:[、)]|\.(?!\d+(?![\d栋幢座号#-])))|()[•·*-]")  # zh only
+_BARE_NUMBER = re.compile(r"(\d{1,4})(?:[\s,:]+|-(?=[^\x00-\x7f])|\.(?=\d+\D{1,2}\d))")
+_FIELD = re.compile(r"([^\W\d]{2,5}) ?[:：]")  # zh only
+_NOISE = re.compile(r"(?:房号|住址|地址|门牌号?) ?:|[\d.]+ ?(?:m2|平方?米?)")  # zh only
+_LAST_WORD = re.compile(r"(?<![\w、])([^\W\d]{2,14})[ ,-]?$")  # zh only
 _TITLE_WORD = re.compile("接龙|名单|名册|登记|统计|格式|示例|例如|^例|^#")  # zh only
 _NO_HEADINGS = re.compile(r"接龙|格式|^请|(?<!\d)\d{3}(?!\d)")  # zh only
-_DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−", "-"))
+_DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−", "-") | dict.fromkeys("\t", ","))
 
 
-def read_typed_list(text: str) -> ParsedTable | None:
+@dataclass(frozen=True, slots=True)
+class _Line:
+    """A line, divided after the number that may count it."""
+
+    source: Source
+    number: str
+    text: str
+    door: str
+    """The door that follows the number, if that could also be its building."""
+
+
+def read_typed_list(text: str, choices: Choices | None = None) -> ParsedList | None:
     """Return a row for each resident and a fault for each unreadable line, or None if the text is a table."""
-    lines = {number: line for number, line in enumerate(text.splitlines(), 1) if line.strip()}
+    lines = [line for line in text.splitlines() if line.strip()]
     require(len(lines) <= MOST, TOO_MANY_ROWS, rows=len(lines), most=MOST)
-    if _has_headings(list(lines.values())[:_HEADING_LINES]):
+    if _has_headings(lines):
         return None
-    rows: list[Row] = []
-    notes = []
-    faults: list[Fault] = []
-    doubtful = []
-    for number, typed in lines.items():
-        line = normalize("NFKC", typed).translate(_DASHES).strip()
-        if not (rows or faults) and _is_title(line):
-            notes.append(Note(_TITLE, {"line": number, "typed": typed.strip()[:_LONGEST_LINE]}))
-            continue
-        try:
-            names, flat, phone = _read_line(line)
-        except CellError as error:
-            faults.append(Fault(number, error.why, {"typed": typed.strip()[:_LONGEST_LINE]}))
-            continue
-        rows += [Row(number, {"name": name, "household": flat, "phone": phone}) for name in names]
-        if len(names) > 1 or not all(map(cell_types.is_usual_name, names)):
-            doubtful.append(f"{'、'.join(names)}（{flat}）")  # zh only
-    if _has_more_columns(list(lines.values())) and (faults or not rows):
+    choices = Choices.of(choices)
+    reader = ListReader(choices)
+    skipped = choices.list_skipped(Sheet("", [[line] for line in text.splitlines()]))
+    if skipped:
+        reader.notes.append(Note(SKIPPED, {"rows": format_rows([index + 1 for index in sorted(skipped)])}))
+    sources = [Source(number, line.strip()) for number, line in enumerate(text.splitlines(), 1)]
+    read_lines(reader, [source for source in sources if source.text and source.line - 1 not in skipped])
+    parsed = reader.finish(WRITTEN)
+    if _has_more_columns(lines) and len(parsed.faults) > len(parsed.rows) and not parsed.questions:
         return None
-    require(rows or faults, NO_ROWS)
-    if doubtful:
-        listed = "；".join(doubtful[:_MOST_TO_CHECK])  # zh only
-        notes.append(Note(_CHECK_NAMES, {"names": listed + ("…" if doubtful[_MOST_TO_CHECK:] else "")}))
-    return ParsedTable(rows, notes, faults, {"name": "姓名", "household": "房号", "phone": "电话"})  # zh only
+    require(parsed.rows or parsed.faults, NO_ROWS)
+    return parsed
+
+
+def read_lines(reader: ListReader, sources: Sequence[Source], address: Address | None = None) -> None:
+    """Add to the reader the households in lines of text, which may stand below bands that name a building."""
+    lines = [_split_number(source) for source in _join_fields(sources)]
+    address = address or Address()
+    places = Counter(
+        word[1]
+        for line in lines
+        if (flats := _find_flats(line.text)) and (word := _LAST_WORD.search(line.text[: flats[0].start()]))
+    )
+    is_numbered = _is_numbered(lines)
+    has_begun = False
+    for line in lines:
+        source = line.source
+        quote = {"typed": source.text[:_LONGEST_QUOTE]}
+        if band := read_band(line.text):
+            address = address.continue_with(band)
+        elif (
+            _is_heading(line.text)
+            or is_foot(line.text, like_a_row=True)
+            or not (has_begun or line.number or _has_resident(line.text))
+        ):
+            reader.notes.append(Note(_TITLE, {"line": source.line, **quote}))
+        elif re.search(r"\w", line.text):
+            has_begun = True
+            answer = NO
+            if line.door and not (is_numbered or address.building):
+                answer = reader.ask(_FIRST_NUMBER, source, Note(_FIRST_NUMBER, quote), _FIRST_NUMBERS)
+            try:
+                if not answer:
+                    raise CellError(_FIRST_NUMBER)
+                text = f"{line.number}-{line.text}" if answer == YES else line.text
+                reader.households += _read_line(source, text, address, places)
+            except CellError as error:
+                reader.set_aside(source, Note(error.why, quote))
+
+
+def _join_fields(sources: Sequence[Source]) -> list[Source]:
+    """Join the lines of a record that has one labelled field on each, until its first label recurs."""
+    joined: list[Source] = []
+    labels: list[str] = []
+    for source in sources:
+        field = _FIELD.match(source.text)
+        label = field[1] if field and normalize_heading(field[1]) in WITHOUT_IDS.names else ""
+        if label and labels and label not in labels:
+            joined[-1] = replace(joined[-1], text=f"{joined[-1].text} {source.text}")
+            labels.append(label)
+        else:
+            joined.append(source)
+            labels = [label] if label else []
+    return joined
+
+
+def _split_number(source: Source) -> _Line:
+    """Divide a line after the number that may count it. One without a mark does so only before a flat."""
+    text = re.sub("^[①-⑳]", "-", source.text[: _LONGEST_LINE + 1]).translate(_DASHES)
+    text = clean_line(normalize_width(text)).strip(", ")
+    number = _LIST_NUMBER.match(text) or _BARE_NUMBER.match(text)
+    rest = text[number.end() :].strip() if number else text
+    flat = next(iter(_find_flats(rest)), None)
+    has_building = flat is not None and (names_building(flat[0]) or "-" in flat[0])
+    if number is None or (number.re is _BARE_NUMBER and not (flat and (len(number[1]) < 3 or has_building))):
+        return _Line(source, "", text, "")
+    is_bare = flat and number[1] and not has_building and not flat.start()
+    return _Line(source, number[1] or "0", rest, flat[0] if flat and is_bare else "")
+
+
+def _find_flats(text: str) -> list[re.Match[str]]:
+    return [*_FLAT.finditer(name_rules.PHONE.sub(lambda phone: "\0" * len(phone[0]), text))]
+
+
+def _is_numbered(lines: Sequence[_Line]) -> bool:
+    """Return whether the lines count up from one, and no door recurs that only its number would tell apart."""
+    numbers = [int(line.number) for line in lines if line.number]
+    doors = [line.door for line in lines if line.door]
+    steps = sum(later == earlier + 1 for earlier, later in pairwise([0, *numbers]))
+    return 5 * steps >= 4 * len(numbers) and len(set(doors)) == len(doors)
+
+
+def _is_heading(line: str) -> bool:
+    words = re.split(rf"[\s{MARKS}]+", line)
+    return (
+        not _NO_HEADINGS.search(line)
+        and sum(normalize_heading(word) in WITHOUT_IDS.names for word in words) > 1
+    )
 
 
 def _has_headings(lines: Sequence[str]) -> bool:
     """Return whether a line names columns and is divided like the rest, unlike a chat's instructions."""
-    has_marks = any(mark in line for line in lines for mark in MARKS)
-    for line in lines:
+    has_marks = any(mark in line for line in lines[:_HEADING_LINES] for mark in MARKS)
+    for position, line in enumerate(lines[:_HEADING_LINES]):
         cells = re.split(f"[{MARKS}]", line) if has_marks else line.split()
-        has_heading = any(normalize_heading(cell.strip('"')) in WITH_HOME.names for cell in cells)
+        has_heading = any(normalize_heading(cell.strip('"')) in WITHOUT_IDS.names for cell in cells)
         if has_heading and len(cells) > 1 and not _NO_HEADINGS.search(line):
-            return True
+            # Spaces also divide names, and do not mark an empty cell.
+            widths = {len(row.split()) for row in lines[position:]}
+            return has_marks or widths <= {1, len(cells)} or not _is_heading(line)
     return False
 
 
@@ -101,58 +202,67 @@ def _has_more_columns(lines: Sequence[str]) -> bool:
     return len(lines) > 1 and any(len(count) == 1 and min(count) > 1 for count in counts)
 
 
-def _is_title(line: str) -> bool:
-    """Return whether a line above the first resident only introduces the list."""
-    if _LIST_NUMBER.match(line):
-        return False
-    has_name = any(map(cell_types.is_usual_name, _SEPARATOR.split(line)))
-    return bool(_TITLE_WORD.search(line)) or not (has_name or len(line) < 4 or re.search(r"\d", line))
+def _has_resident(line: str) -> bool:
+    """Return whether a line above the first resident may be more than an introduction to the list."""
+    return not _TITLE_WORD.search(line) and (
+        len(line) < 4 or read_names(line).has_name or bool(_FLAT.search(line))
+    )
 
 
-def _read_line(line: str) -> tuple[list[str], str, str]:
-    """Return a line's names, flat and phone. Raises `CellError` unless there is one way to read it."""
-    if len(line) > _LONGEST_LINE:
+def _read_line(source: Source, line: str, address: Address, places: Mapping[str, int]) -> list[Household]:
+    """Return a line's households. Raises `CellError` unless each flat has its own names."""
+    if len(source.text) > _LONGEST_LINE:
         raise CellError(_NO_FLAT)
-    phones = _PHONE.findall(line)
-    line = _LABEL.sub(",", _PHONE.sub(",", line))
-    if len(phones) > 1 or re.search(r"\d{6}", line):
+    line = _NOISE.sub(",", line)
+    if re.search(r"\d{6}", name_rules.PHONE.sub(",", line)):
         raise CellError(_WHOSE_PHONE)
-    if numbering := _LIST_NUMBER.match(line):
-        line = line[numbering.end() :]
-        if not (line or phones):  # the next number of a sign-up list
-            return [], "", ""
-    elif (numbering := _BARE_NUMBER.match(line)) and re.search(r"\d{3}", line[numbering.end() :]):
-        line = line[numbering.end() :]
-    flats = list(_FLAT.finditer(line))
-    if len(flats) != 1:
+    flats = _find_flats(line)
+    if flats and (band := read_band(line[: flats[0].start()])) and band != Address(band.place):
+        return _read_line(source, line[flats[0].start() :], address.continue_with(band), places)
+    if not flats:
         raise CellError(_NO_FLAT)
-    before = line[: flats[0].start()]
-    after = line[flats[0].end() :]
-    flat = flats[0][0]
-    if (estate := _ESTATE.search(before)) and not cell_types.is_usual_name(estate[0].strip(" -")):
-        before = before[: estate.start()]
-        flat = estate[0] + flat
-    sides = [names for side in (before, after) if (names := _read_names(side))]
-    if len(sides) != 1:
-        raise CellError(_NO_NAME)
-    if phones and len(sides[0]) > 1:
-        raise CellError(_WHOSE_PHONE)
-    phone = cell_types.telephone(cell_types.compact(phones[0])) if phones else ""
-    return sides[0], re.sub(r"[\s,]", "", flat), phone
+    edges = [0, *(edge for flat in flats for edge in flat.span()), len(line)]
+    gaps = [line[start:end] for start, end in zip(edges[::2], edges[1::2], strict=True)]
+    place, gaps[0] = _cut_place(gaps[0], gaps[1], places)
+    if len(flats) == 1:
+        cells = [_join_sides(*gaps)]
+    else:
+        cells = [read_names(gap) for gap in gaps]
+        unused = cells.pop(-1 if cells[0].mentions else 0)
+        if unused.mentions or not all(cell.mentions or cell.remarks for cell in cells):
+            raise CellError(_NO_FLAT)
+    households = []
+    for flat, cell in zip(flats, cells, strict=True):
+        door = re.sub(r"[\s,]", "", re.sub(r"(?<=\d)[ .,]+(?=\d)", "-", flat[0]))
+        home = Address(address.place, address.area) if place or names_building(door) else address
+        if households and not split_flat(door).building:
+            door = households[0].door.removesuffix(split_flat(households[0].door).door) + door
+            home = households[0].address
+        home = Address() if place and not place.endswith("区") else home  # zh only
+        households.append(Household(source, replace(home, area=place or home.area), door, [People(cell)]))
+    return households
 
 
-def _read_names(text: str) -> list[str]:
-    """Return the names on one side of a flat. Raises `CellError` if a word may be a remark or two names."""
-    words = filter(None, _SEPARATOR.split(_SPACED_NAME.sub(r"\1\2", text)))
-    try:
-        names: list[str] = [cell_types.NAME.read(word, ColumnFormat("")) for word in words]
-    except CellError:
-        raise CellError(_NO_NAME) from None
-    for name in names:
-        has_short_surname = cell_types.is_usual_name(name[:2]) and not name.startswith("欧阳")  # zh only
-        runs_on = len(name) > (3 if has_short_surname else 4)
-        is_foreign = name.isascii() or "·" in name
-        is_remark = len(names) > 1 and "、" not in text and not cell_types.is_usual_name(name)  # zh only
-        if len(name) < 2 or (runs_on and not is_foreign) or is_remark:
-            raise CellError(_NO_NAME)
-    return names
+def _cut_place(before: str, after: str, places: Mapping[str, int]) -> tuple[str, str]:
+    """Return the estate or street at the end of the text before a flat, if there is one, and the rest."""
+    word = _LAST_WORD.search(before)
+    if word is None:
+        return "", before
+    rest = before[: word.start()]
+    has_names_after = read_names(after).has_name
+    has_names = has_names_after or bool(read_names(rest).mentions)
+    if PLACE_NAME.fullmatch(word[1]):
+        is_place = has_names and (has_names_after or places[word[1]] > 1 or not is_name(word[1]))
+    else:
+        cell = read_names(word[1])
+        is_place = has_names and places[word[1]] > 1 and bool(cell.mentions) and not is_name(word[1])
+    return (word[1], rest) if is_place else ("", before)
+
+
+def _join_sides(before: str, after: str) -> name_rules.NameCell:
+    """Return the people around a flat. A word after it is doubtful if names stand before it."""
+    count = len(read_names(before).mentions)
+    cell = read_names(f"{before},{after}")
+    if count:
+        cell.mentions[count:] = [mention.doubt() for mention in cell.mentions[count:]]
+    return cell

@@ -118,10 +118,10 @@ def test_roll_changed_during_import_is_compared_again(inside: Flask, founded: An
     def meanwhile(done: int, of: int) -> None:
         if (done, of) == (500, MANY):
             with begin_write() as now:
-                remove_from_roll(founded.actor("worker1", now), place, leaves, "迁出", now)
+                remove_from_roll(founded.actor("worker1", now), place, leaves, "不在新导入的名册里", now)
 
     import_roll(place, lines, meanwhile)
-    assert leaves.removed_at is not None
+    assert queries.entry_of(leaves.person_id).id == leaves.id
     assert size(place) == 300 + MANY, "the file names them"
 
 

@@ -179,7 +179,8 @@ def test_residents_without_household_are_not_grouped(visits, founded):
 
 @pytest.mark.parametrize(("headings", "cells"), [("户号,住址", "101,#N/A"), ("户号,地址,地址", "101,甲,乙")])
 def test_unparsable_address_does_not_block_import(visits, headings, cells):
-    assert "列名无法识别，未读取" in import_households(visits, headings, cells)
+    import_households(visits, headings, cells)
+    assert stored(1) == ["101"]
 
 
 def test_move_without_household_leaves_previous_household(visits, founded):

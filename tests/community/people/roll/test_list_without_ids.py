@@ -5,11 +5,12 @@ from itertools import product
 
 import pypdfium2
 import pytest
+from click.testing import CliRunner
 from sqlalchemy import func, select
 
 from builders import sole_community
 from builders.sole_community import PLACE
-from micro_projects.community.people import actions, directory, integrity, queries
+from micro_projects.community.people import actions, commands, directory, integrity, queries
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
@@ -135,9 +136,127 @@ def test_each_person_on_a_shared_line_is_listed_and_asked_about_separately(app, 
 
 
 def test_unreadable_line_is_quoted_and_the_list_stays_in_the_form(worker):
-    text = "孙丽 5栋101\n\n赵德福 已搬走"
+    text = "孙丽\n\n赵德福 已搬走"
     form = worker.get(IMPORT).form("/import")
     response = worker.client.post(form.action, data={**form.values, "pasted": text})
     assert response.status_code == 422
     assert "第 3 行：“赵德福 已搬走”" in response.text
     assert text in response.text
+
+
+@pytest.mark.each_database
+@pytest.mark.essential
+def test_doubtful_rows_are_set_aside_and_nobody_is_removed_for_them(app, worker):
+    import_list(worker, "房号,姓名\n1-101,韩梅、李雷\n1-102,郑兰\n1-201,何静\n1-202,马强")
+    text = "房号,姓名\n1-101,韩梅李雷\n1月2日,郑兰\n1-201,何静\n1-301,孙丽\n2-101,高峰"
+
+    preview = worker.submit(worker.submit(IMPORT, "/import", pasted=text), "/import")
+    worker.submit(preview, "/confirm", leave="1")
+
+    assert "第 2 行：1-101的“韩梅李雷”是谁？" in preview.text
+    assert "1：2 户，2 人" in preview.text
+    assert list_roll(app) == [
+        "韩梅 1-101",
+        "李雷 1-101",
+        "郑兰 1-102",
+        "何静 1-201",
+        "孙丽 1-301",
+        "高峰 2-101",
+    ]
+
+
+def answer(worker, text, **answers):
+    page = worker.submit(IMPORT, "/import", pasted=text)
+    keys = re.findall(r'name="value_from" value="([^"]*)"', page.text)
+    values = [answers.get(key, "") for key in keys]
+    return page, worker.submit(
+        page, "/import", value_column=["same_as"] * len(keys), value_from=keys, value_to=values
+    )
+
+
+@pytest.mark.parametrize(
+    ("bulk", "listed"),
+    [
+        ("", ["刘芳 1-101", "张伟 1-201"]),
+        ("same", ["刘芳 1-101", "张伟 1-201"]),
+        ("alike", ["刘芳 1-101", "张伟 1-201", "张伟 3-101"]),
+    ],
+)
+def test_staff_decide_in_one_answer_whether_a_name_at_two_flats_is_one_person(app, worker, bulk, listed):
+    text = "房号,姓名,电话\n1-101,刘芳,13800000011\n2-301,劉芳,13800000011\n1-201,张伟,\n3-101,张伟,"
+
+    _questions, preview = answer(worker, text, namesakes=bulk)
+    worker.submit(preview, "/confirm")
+
+    assert list_roll(app) == listed
+    assert ("暂不导入" in preview.text) == (not bulk)
+
+
+def remove_first_resident(app, worker, reason):
+    with app.app_context():
+        entry = queries.roll(place_queries.place(PLACE).id)[0]
+        entry_id, code = entry.id, entry.code
+    worker.submit(f"/c/{PLACE}/roll/{code}", "/remove", reason=reason)
+    return entry_id
+
+
+@pytest.mark.essential
+def test_import_brings_back_a_removed_resident_only_when_staff_restore_them(app, worker):
+    text = "刘芳 6栋302\n张明 5栋101"
+    import_list(worker, text)
+    entry_id = remove_first_resident(app, worker, "去世")
+    people_before = count_people(app)
+
+    questions, preview = answer(worker, text)
+    worker.submit(preview, "/confirm")
+    assert "被移出名册，原因：去世" in questions.text
+    assert list_roll(app) == ["张明 5栋101"]
+
+    _questions, preview = answer(worker, text, **{"1": f"removed:{entry_id}"})
+    worker.submit(preview, "/confirm")
+    assert "将恢复 1 位" in preview.text
+    assert list_roll(app) == ["刘芳 6栋302", "张明 5栋101"]
+    assert count_people(app) == people_before
+
+
+def test_adding_a_removed_resident_asks_whether_to_restore_them(app, worker):
+    import_list(worker, "张明 5栋101")
+    entry_id = remove_first_resident(app, worker, "迁出本社区")
+    people_before = count_people(app)
+    form = worker.get(f"/c/{PLACE}/roll/new").form("/new")
+    typed = {"name": "张明", "household": "5-101"}
+
+    asked = worker.client.post(form.action, data={**form.values, **typed})
+    assert (asked.status_code, "原因：迁出本社区" in asked.text, list_roll(app)) == (422, True, [])
+
+    worker.client.post(form.action, data={**form.values, **typed, "removed": str(entry_id)})
+    assert (list_roll(app), count_people(app)) == (["张明 5栋101"], people_before)
+
+
+def test_command_imports_nothing_until_its_questions_are_answered(app, worker, tmp_path):
+    file = tmp_path / "list.csv"
+    file.write_text("房号,业主,租户\n1-101,刘芳,赵强\n1-102,张伟,\n2-101,张伟,")
+
+    def run(*answers):
+        with app.test_request_context():
+            flags = [f"--answer={each}" for each in answers]
+            return CliRunner().invoke(commands.import_roll, [str(file), "--community", PLACE, *flags])
+
+    assert "--answer q0.1=no" in run().output
+    assert "--answer namesakes=same" in run("q0.1=no").output
+    assert list_roll(app) == []
+    assert run("q0.1=no", "namesakes=same").exit_code == 0
+    assert list_roll(app) == ["刘芳 1-101", "张伟 1-102"]
+
+
+def test_flats_that_may_be_the_same_are_shown_on_import_and_can_be_merged(app, worker):
+    preview = worker.submit(IMPORT, "/import", pasted="刘芳 6栋302\n马强 6栋303\n孙丽 6302")
+    worker.submit(preview, "/confirm")
+    assert "“6302”和“6栋302”可能是同一户" in preview.text
+    assert "有 1 对户号可能是同一户" in worker.get(f"/c/{PLACE}/roll").text
+    form = worker.get(f"/c/{PLACE}/roll/flats").form("/flats")
+
+    assert worker.client.post(form.action, data={**form.values, "merged": "6栋303"}).status_code == 409
+    worker.submit(f"/c/{PLACE}/roll/flats", "/flats")
+
+    assert list_roll(app) == ["刘芳 6栋302", "马强 6栋303", "孙丽 6栋302"]

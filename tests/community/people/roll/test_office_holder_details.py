@@ -30,9 +30,11 @@ def is_unchanged(person: int) -> bool:
     return (queries.secret(person, "phone"), queries.person_with("national_id", NUMBER)) == (PHONE, person)
 
 
-def import_roll(visits: Visits, who: str, number: str, phone: str) -> str:
+def import_roll(visits: Visits, who: str, number: str, phone: str, answer: str = "") -> str:
     file = BytesIO(f"姓名,证件号码,电话,户号\n{NAME},{number},{phone},3-101\n".encode()), "roll.csv"
     shown = visits.presses(who, "/c/FT-LH/roll/import", "/import", file=file)
+    if answer:
+        shown = visits.presses(who, shown, "/import", value_to=answer)
     visits.presses(who, shown, "/confirm")
     counter.refresh_session()
     return shown.text
@@ -72,8 +74,9 @@ def test_worker_import_keeps_office_holders_phone_and_id_number(
 def test_worker_import_keeps_details_of_newly_enrolled_office_holder(
     visits: Visits, person: int, phone: str
 ) -> None:
+    entry_id = queries.entry_of(person).id
     counter.remove_resident(visits, person)
-    assert (KEPT in import_roll(visits, "worker1", NUMBER, phone)) == (phone != PHONE)
+    assert (KEPT in import_roll(visits, "worker1", NUMBER, phone, f"removed:{entry_id}")) == (phone != PHONE)
     assert is_unchanged(person)
     assert queries.entry_of(person)
 

@@ -163,7 +163,7 @@ def test_reimport_applies_only_differences_and_keeps_history(inside, founded):
     people = db.session.scalars(select(Person.id)).all()
     renew(place, lines)
     db.session.rollback()
-    assert queries.entry_of(gone).id != left.id, "a new entry; the old one stays as it was"
+    assert queries.entry_of(gone).id == left.id, "a new entry could support a proposal again"
     assert len(db.session.scalars(select(Person.id)).all()) == len(people)
 
 

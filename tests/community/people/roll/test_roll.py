@@ -53,7 +53,7 @@ def test_a_good_file_is_previewed_then_put_on_the_roll(client, app, founded, enc
     sign_in(client, "worker1")
     answer = send(client, GOOD, encoding)
     assert answer.status_code == 200
-    assert "各行均已通过校验" in answer.get_data(as_text=True)
+    assert "暂不导入" not in answer.get_data(as_text=True)
     assert size(app) == 300
     confirmed = confirm(client, answer)
     assert confirmed.status_code == 303
@@ -84,7 +84,7 @@ def test_manual_column_mapping_rereads_file(client, app, founded):
     assert size(app) == 303
 
 
-def test_invalid_rows_are_all_reported_and_nothing_imported(client, app, founded):
+def test_invalid_rows_are_all_reported_and_set_aside(client, app, founded):
     sign_in(client, "worker1")
     lines = [
         "赵甲,NEW0000001,13800000000,5001,FT-LH-G1",
@@ -102,7 +102,6 @@ def test_invalid_rows_are_all_reported_and_nothing_imported(client, app, founded
     ]
     answer = send(client, HEAD + "\n".join(lines) + "\n")
     page = answer.get_data(as_text=True)
-    assert answer.status_code == 422
     for message in (
         "第 3 行：“姓名”未填写",
         "第 4 行：“证件号码”的位数",
@@ -114,8 +113,10 @@ def test_invalid_rows_are_all_reported_and_nothing_imported(client, app, founded
         "第 13 行：“姓名”为“=HYPERLINK(",
     ):
         assert message in page, message
-    assert "第 2 行" not in page
+    assert "第 2 行：" not in page
     assert size(app) == 300
+    assert confirm(client, answer).status_code == 303
+    assert size(app) == 301
 
 
 def test_somebody_under_age_is_not_put_on_the_roll():

@@ -10,7 +10,8 @@ PHONE = "13800000011"
 
 def read_second_line(line):
     parsed = read_typed_list(f"孙丽 5栋101\n{line}")
-    return [" ".join(row.cells.values()).strip() for row in parsed.rows[1:]], parsed.faults
+    people = ["{name} {household} {phone}".format_map(row.cells).strip() for row in parsed.rows[1:]]
+    return people, parsed.faults
 
 
 @pytest.mark.parametrize(
@@ -37,6 +38,17 @@ def read_second_line(line):
         ("3栋101：韩梅 李雷", ["韩梅 3栋101", "李雷 3栋101"]),
         ("韩梅、聂小倩3栋101", ["韩梅 3栋101", "聂小倩 3栋101"]),
         ("3.", []),
+        ("韩梅 3 101", ["韩梅 3-101"]),
+        ("韩梅 3栋101 常住", ["韩梅 3栋101"]),
+        ("韩梅 租户 3栋101", ["韩梅 3栋101"]),
+        (f"韩梅 李雷 3栋101 {PHONE}", ["韩梅 3栋101", "李雷 3栋101"]),
+        ("3栋101 韩梅 102 李雷", ["韩梅 3栋101", "李雷 3栋102"]),
+        ("韩梅 128弄6号302室", ["韩梅 128弄6号302室"]),
+        ("韩梅 下沙村三巷5号201", ["韩梅 下沙村三巷5号201"]),
+        ("韩梅 6栋2单元3楼东户", ["韩梅 6栋2单元3楼东户"]),
+        ("万科城6栋302 韩梅", ["韩梅 万科城6栋302"]),
+        ("张杨子涵 6栋302", ["张杨子涵 6栋302"]),
+        (f"阿依古丽•买买提 6栋303 \u202d{PHONE}\u202c", [f"阿依古丽•买买提 6栋303 {PHONE}"]),
     ],
 )
 def test_line_is_read_whatever_its_order_and_separators(line, people):
@@ -47,16 +59,8 @@ def test_line_is_read_whatever_its_order_and_separators(line, people):
     "line",
     [
         "韩梅",
-        "3栋101",
-        "3栋名单",
         "韩梅 3栋101 4栋202",
-        "韩梅 3 101",
-        "韩梅 3栋101 常住",
-        "韩梅 租户 3栋101",
-        "韩梅李雷3栋101",
-        "王小三六栋302",
         "韩梅 3栋101 1380000001",
-        f"韩梅 李雷 3栋101 {PHONE}",
     ],
 )
 def test_unclear_line_is_named_by_its_number_and_text(line):
@@ -68,7 +72,18 @@ def test_unclear_line_is_named_by_its_number_and_text(line):
 def test_titles_and_names_to_check_are_noted():
     parsed = read_typed_list("#接龙\n请大家按 姓名 房号 接龙\n例 张三 1栋101\n1. 孙丽、李雷 5栋101")
     assert [note.facts.get("line") for note in parsed.notes] == [1, 2, 3, None]
-    assert parsed.notes[-1].facts == {"names": "孙丽、李雷（5栋101）"}
+    assert parsed.notes[-1].facts["items"] == "5栋101 孙丽、李雷"
+
+
+@pytest.mark.parametrize(("line", "word"), [("韩梅李雷3栋101", "韩梅李雷"), ("王小三六栋302", "王小三六栋")])
+def test_word_that_may_be_several_names_is_asked_about(line, word):
+    people, faults = read_second_line(line)
+    assert (people, [(fault.line, fault.facts["typed"]) for fault in faults]) == ([], [(2, word)])
+
+
+def test_flat_without_a_name_is_counted_as_vacant():
+    parsed = read_typed_list("孙丽 5栋101\n3栋101")
+    assert [note.facts for note in parsed.notes] == [{"count": 1, "items": "3栋101"}]
 
 
 def test_first_resident_without_a_flat_is_no_title():
@@ -76,7 +91,7 @@ def test_first_resident_without_a_flat_is_no_title():
 
 
 @pytest.mark.parametrize(
-    "text", ["名单\n姓名,户号\n孙丽,H1", "姓名 房号\n孙丽 101", "孙丽,101,女\n李雷,102,男"]
+    "text", ["名单\n姓名,户号\n孙丽,H1", "姓名 房号\n孙丽 101", "孙丽,101,45\n李雷,102,47"]
 )
 def test_tables_are_left_to_the_table_reader(text):
     assert read_typed_list(text) is None

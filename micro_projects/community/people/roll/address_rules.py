@@ -1,0 +1,157 @@
+"""Pure rules for an address that a list spreads over columns, bands, titles and sheet names."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import astuple, dataclass, replace
+
+from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.household_rules import prefix_door_number
+from micro_projects.community.people.roll.name_rules import is_name
+from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, is_none
+from micro_projects.kernel.chinese import to_simplified
+from micro_projects.tables.cell_types import compact
+
+PLACE_NAME = re.compile(
+    r"\D{1,12}(?:小区|社区|公寓|大厦|广场|宿舍|胡同|别墅|商铺"  # zh only
+    r"|[园苑院区村路街道巷弄城府湾庭邸阁轩居里坊庄寨屯楼座栋])"  # zh only
+)
+"""The name of an estate, street or building."""
+_NUMBER = "(?:[A-Za-z]?[0-9]{1,4}[A-Za-z]?|[A-Za-z]|[一二两三四五六七八九十]{1,3})"  # zh only
+_BAND = re.compile(
+    rf"(?P<place>\D*?)(?P<area>(?:第?(?:{_NUMBER}|[东南西北中])(?:[期区弄巷排组]|号院))*)"  # zh only
+    rf"(?P<building>第?(?:{_NUMBER}(?:号楼?|#楼?|[栋幢座])|[甲乙丙丁东南西北][栋幢座]))?-?"  # zh only
+    rf"(?P<staircase>第?(?:{_NUMBER}|[东南西北中])(?:单元|[门梯]))?(?P<floor>第?负?{_NUMBER}[层楼F])?"  # zh only
+)
+_TITLE = re.compile(
+    "(?:(?:全体)?(?:业主|住户|居民|村民|人员|产权|房屋|住宅)|花?名[单册]|登记|统计|台账"  # zh only
+    "|通讯录|一览|明细|销控).*"  # zh only
+)
+_BAND_NOISE = re.compile(
+    r"\([^()]*[户人套长][^()]*\)|[共计]+\d+[户人套].*|(?:楼栋?|单元|栋|组)长.*|管家.*"  # zh only
+    r"|(?:19|20)\d\d年(?:度|\d+月)?|^[一二三四五六七八九十]+、|^(?:以下[为是]?|楼[栋号]:)"  # zh only
+)
+_DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
+_REGION = re.compile(
+    r"^(?:\w{2,7}?(?:省|自治区))?\w{2,6}?市(?:\w{1,5}?[区县])?(?:\w{2,5}?(?:街道|镇))?(?=\D)"  # zh only
+)
+_OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|-.*-")  # zh only
+_FIGURE = re.compile("[0-9A-Za-z一二两三四五六七八九十]+")  # zh only
+
+
+@dataclass(frozen=True, slots=True)
+class Address:
+    """What stands before a door number, largest part first."""
+
+    place: str = ""
+    """The estate or street that a band, title or sheet names. It is left out if the whole list is there."""
+    area: str = ""
+    building: str = ""
+    staircase: str = ""
+    floor: str = ""
+
+    def continue_with(self, band: Address) -> Address:
+        """Return the address below a further band, which replaces its own parts and the smaller ones."""
+        parts = astuple(band)
+        first = next((level for level, part in enumerate(parts) if part), len(parts))
+        area = band.area
+        if first == 1 and "期" not in area and (phase := re.match(".+期", self.area)):  # zh only
+            area = phase[0] + area
+        return replace(Address(*astuple(self)[:first], *parts[first:]), **({"area": area} if area else {}))
+
+    def fill_from(self, other: Address) -> Address:
+        """Return this address with the other's parts in place of its empty ones."""
+        is_within = "期" in other.area and other.area not in self.area  # zh only
+        return Address(
+            self.place or other.place,
+            other.area + self.area if is_within else self.area or other.area,
+            self.building or other.building,
+            self.staircase or other.staircase,
+            self.floor or other.floor,
+        )
+
+
+def read_band(text: str) -> Address | None:
+    """Return the address that a band, title or sheet name gives; None if it gives none, or also a door."""
+    if len(text) > 60:
+        return None
+    untitled = _TITLE.sub("", _BAND_NOISE.sub("", to_simplified(compact(text))))
+    band = _BAND.fullmatch(_DECORATION.sub("", untitled))
+    if band is None or not band[0] or is_name(band[0]):
+        return None
+    place = band["place"]
+    if place and not PLACE_NAME.fullmatch(place) and not (place != band[0] and _TITLE.search(text)):
+        return None
+    if re.search("[、,至~-]", place):  # zh only
+        return None
+    if place == band[0] and re.search("[楼座栋阁]$|商铺$", place):  # zh only
+        return Address(building=place)
+    return Address(*((part or "").removeprefix("第") for part in band.groups()))  # zh only
+
+
+def add_unit(part: str, unit: str) -> str:
+    """Return a bare number such as ``2`` or ``二`` with its unit, and any other text as it is."""  # zh only
+    return part + unit if _FIGURE.fullmatch(part) else part
+
+
+def compose_flats(homes: Sequence[tuple[Address, str]]) -> list[tuple[Address, str, str]]:
+    """Return for each (address, door) of one list the address that applies, the door with its floor, and the flat."""
+    has_places = len({address.place for address, _door in homes}) > 1
+    floors = [(_read_floor(address.floor), door) for address, door in homes]
+    is_floor_in_door = all(
+        door[:-2].lstrip("0") == floor for floor, door in floors if floor and re.fullmatch(r"\d{3,4}", door)
+    )
+    doors_restart = len({floor for floor, door in floors if door in ("1", "01")}) > 1
+    # Below a building, 1-101 repeats the building only if no door there begins with another number.
+    has_units = any(
+        (unit := _read_unit(address, door))
+        and folded(unit + "栋") != folded(add_unit(address.building, "栋"))  # zh only
+        for address, door in homes
+    )
+    composed = []
+    for (address, _door), (floor, door) in zip(homes, floors, strict=True):
+        if has_units and (unit := _read_unit(address, door)):
+            address = replace(address, staircase=unit)
+            door = door.partition("-")[2]
+        if floor.isdigit() and re.fullmatch(r"\d\d?[室号]?" if doors_restart else r"0\d", door):  # zh only
+            door = floor + door.rstrip("室号").zfill(2)  # zh only
+        elif floor and not _OWN_BUILDING.search(door) and not re.search("[-层楼元]", door):  # zh only
+            is_redundant = re.search(r"\d{3}", door) and (
+                is_floor_in_door or "楼" not in address.floor
+            )  # zh only
+            door = door if is_redundant else add_unit(address.floor, "层") + door  # zh only
+        address = replace(address, place="", area=(address.place if has_places else "") + address.area)
+        composed.append((address, door, _compose_flat(address, door)))
+    return composed
+
+
+def _read_floor(floor: str) -> str:
+    return floor and folded(add_unit(floor, "层")).rstrip("层楼F").replace("-", "负")  # zh only
+
+
+def _read_unit(address: Address, door: str) -> str:
+    """Return what may be the staircase in a door such as ``2-301``, if the address has a building but none."""
+    found = (
+        re.fullmatch(r"(\d{1,2})-\d{3,4}\D?", door) if address.building and not address.staircase else None
+    )
+    return found[1] if found else ""
+
+
+def _compose_flat(address: Address, door: str) -> str:
+    if is_none(door):
+        return door
+    building = add_unit(address.building, "栋")  # zh only
+    staircase = add_unit(address.staircase, "单元")  # zh only
+    flat = prefix_door_number(door, (address.area, building, staircase))
+    return _REGION.sub("", flat) if len(flat) > LONGEST_HOUSEHOLD else flat
+
+
+def names_building(door: str) -> bool:
+    """Return whether a flat says which building it is in."""
+    return _OWN_BUILDING.search(door) is not None
+
+
+def shorten_address(address: str) -> str:
+    """Return a postal address without its province, city, district and sub-district."""
+    return _REGION.sub("", address)

@@ -1,0 +1,202 @@
+"""Pure rules for what the columns of an office's own list hold, beyond one name and one flat."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from micro_projects.community.people.roll.file_columns import HOME, OTHER_NAMES
+from micro_projects.community.people.roll.name_rules import read_names
+from micro_projects.tables import cell_types, guessing
+from micro_projects.tables.columns import fold_heading, normalize_heading
+from micro_projects.tables.headings import NUMBERED, Headings
+from micro_projects.tables.workbook import Value
+
+ADDRESS_KEYS = ("estate", "zone", "address", "building", "staircase", "floor")
+PERSONAL = re.compile(
+    "关系|称谓|性别|年龄|出生|生日|电话|手机|联系|身份|证件|证号|民族|职[业务]|单位|政治|学历|"  # zh only
+    "程度|状[况态]|情况|是否|备注|说明|日期|时间|类[型别]|性质|户[籍口型]|籍贯|面积|费|金额|车|"  # zh only
+    "份额|比例|微信|邮|通[讯信]|人[数口]|签[字名]|标签|用途"  # zh only
+)
+"""Headings of facts about a person or a flat, which are neither names nor part of an address."""
+_ZONE = re.compile(
+    "(?:所[属在])?(?:[分工]?(期)[数别次]?|[分片苑园]?(区)[域号]?|[路街][名道]?|"  # zh only
+    "([弄巷排组])[号别]?|村民小(组)|组团|(?:自然)?村)"  # zh only
+)
+_HOUSE_NUMBER = re.compile("门牌号?|号")  # zh only
+_MAIL = re.compile("通[讯信]|户[籍口]|联系|邮寄|身份证|工作|单位")  # zh only
+_FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|其他|常住|居住人|住户|居民|^姓名.")  # zh only
+_OWNER = re.compile("业主|产权|权利|户主|房主|购房|所有")  # zh only
+_OUTSIDER = re.compile(
+    "紧急|网格|管家|[楼栋组元]长|经办|负责|责任|登记|录入|填表|[原前]业主|曾用|民警|顾问|销售|"  # zh only
+    "代理"  # zh only
+)
+_TENANT = re.compile("租|使用人|房东|联系人")  # zh only
+_DETAILS = {
+    "phone": "电话|手机|联系方式",  # zh only
+    "national_id": "身份证|证件",  # zh only
+    "age": "年龄(?!段)|出生|生日",  # zh only
+    "age_band": "年龄段",  # zh only
+    "sex": "性别",  # zh only
+}
+_NAMED = re.compile(f"{_FAMILY.pattern}|{_OWNER.pattern}|{_TENANT.pattern}|姓名")  # zh only
+_GROUP_WORDS = re.compile("信息|情况|联系人|及.*")  # zh only
+_RELATION = re.compile("关系|称谓|身份(?!证)")  # zh only
+
+
+@dataclass(slots=True)
+class NameColumn:
+    """A column of names, and by key the columns that are about these people."""
+
+    position: int
+    is_certain: bool
+    """Whether its people are residents without asking."""
+    details: dict[str, int] = field(default_factory=dict)
+
+
+@dataclass(slots=True)
+class ListColumns:
+    """What a sheet's columns hold."""
+
+    headings: dict[int, str]
+    """Each heading with the one above it, if the headings take two rows."""
+    address: dict[int, tuple[str, str]] = field(default_factory=dict)
+    """For each part of the address, its column key and the unit that a bare number takes."""
+    names: list[NameColumn] = field(default_factory=list)
+    unknown: list[int] = field(default_factory=list)
+    """The columns that are not read, and that staff did not choose to ignore."""
+    relation: int | None = None
+    numbering: int | None = None
+
+
+def adopt_columns(found: Headings) -> Headings:
+    """Where none was found, take the first column of owners for the name, and a unit on a floor for the door."""
+    places = dict(found.places)
+    free = {
+        at: heading for at, heading in found.written.items() if at not in {*places.values(), *found.chosen}
+    }
+    owners = [
+        at
+        for at, heading in free.items()
+        if _OWNER.search(heading) and not (PERSONAL.search(heading) or _OUTSIDER.search(heading))
+    ]
+    guessed = [*found.guessed]
+    if "name" not in places and owners and "household" in places:
+        places["name"] = owners[0]
+        guessed.append("name")
+    if "household" not in places and {"name", "floor", "staircase"} <= places.keys() and not free:
+        places["household"] = places.pop("staircase")
+        guessed = [*(key for key in guessed if key != "staircase"), "household"]
+    return replace(found, places=places, guessed=tuple(guessed))
+
+
+def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
+    """Return what each column holds. Where residents need an ID number, a row names only one."""
+    columns = ListColumns(_join_heading_rows(found))
+    keys = {position: key for key, position in found.places.items()} | dict(found.chosen)
+    samples = guessing.sample_columns(found.sheet, found.below)
+    for position, heading in columns.headings.items():
+        name = normalize_heading(found.written[position])
+        key = keys.get(position, "address" if name in HOME["address"].headings else None)
+        zone = _ZONE.fullmatch(name)
+        if zone and key in (None, "zone"):
+            columns.address[position] = ("zone", "".join(filter(None, zone.groups())))
+        elif key == "address" and _MAIL.search(heading) and position not in found.chosen:
+            columns.unknown.append(position)
+        elif key in ADDRESS_KEYS:
+            columns.address[position] = (key, "")
+        elif (
+            key is None
+            and _HOUSE_NUMBER.fullmatch(name)
+            and "building" not in found.places
+            and _are_short(samples.get(position, ()))
+        ):
+            columns.address[position] = ("building", "号")  # zh only
+        elif key is None and name in NUMBERED:
+            columns.numbering = position
+        elif key is None:
+            columns.unknown.append(position)
+            columns.relation = position if _RELATION.search(heading) else columns.relation
+    columns.names = [NameColumn(found.places["name"], True)]
+    if needs_id_number:
+        columns.names[0].details = {key: found.places[key] for key in ("age",) if key in found.places}
+    else:
+        _add_name_columns(columns, keys, samples)
+        _add_detail_columns(columns, found)
+    return columns
+
+
+def _join_heading_rows(found: Headings) -> dict[int, str]:
+    above = found.sheet.rows[found.first] if found.below - found.first > 1 else ()
+    headings = {}
+    group = ""
+    for position, heading in found.written.items():
+        group = str(above[position]).strip() or group if position < len(above) else group
+        headings[position] = fold_heading(heading if group in heading else group + heading)
+    return headings
+
+
+def _are_short(cells: Sequence[Value]) -> bool:
+    return all(len(cell_types.compact(cell)) < 6 for cell in cells)
+
+
+def _add_name_columns(
+    columns: ListColumns, keys: Mapping[int, str], samples: Mapping[int, Sequence[Value]]
+) -> None:
+    """Add the further columns of names, and put first the one that a row is about.
+
+    Family and co-owners are certain. Tenants are not, nor are the owners in a list of residents.
+    """
+    chosen = [at for at, key in keys.items() if key in (OTHER_NAMES, "name")]
+    found = [at for at in columns.unknown if _is_name_column(columns.headings[at], samples.get(at, ()))]
+    columns.unknown = [at for at in columns.unknown if at not in found]
+    headings = {at: columns.headings[at] for at in sorted({columns.names[0].position, *chosen, *found})}
+    first = columns.names[0].position
+    owners = [at for at, heading in headings.items() if _OWNER.search(heading)]
+    members = [at for at, heading in headings.items() if re.search("成员", heading)]  # zh only
+    is_of_owners = bool(owners) and bool(
+        _OWNER.search(headings[first]) or re.search("共有|配偶|租", headings[first])
+    )  # zh only
+    if columns.relation is not None and len(members) == 1:
+        first = members[0]
+    elif is_of_owners and first not in owners:
+        first = owners[0]
+    columns.names = [NameColumn(first, True)]
+    for at, heading in headings.items():
+        is_family = _FAMILY.search(heading) or heading == headings[first] or (is_of_owners and at in owners)
+        if at != first:
+            is_certain = keys.get(at) == OTHER_NAMES or bool(is_family and not _TENANT.search(heading))
+            columns.names.append(NameColumn(at, is_certain))
+
+
+def _is_name_column(heading: str, cells: Sequence[Value]) -> bool:
+    """Return whether a column's heading says that it holds residents' names, or its cells look so."""
+    is_named = _NAMED.search(heading) is not None
+    is_fact = PERSONAL.search(_GROUP_WORDS.sub("", heading)) is not None
+    if _OUTSIDER.search(heading) or is_named != is_fact:
+        return is_named and not _OUTSIDER.search(heading)
+    named = [cell for cell in cells if read_names(str(cell)).has_name]
+    return 2 * len(named) > len(cells) and 3 * len(set(named)) > len(named)
+
+
+def _add_detail_columns(columns: ListColumns, found: Headings) -> None:
+    """Give each column of phones, ID numbers or ages to the names that its heading means, or else to the first names.
+
+    A further such column is about the names before it.
+    """
+    keys = {position: key for key, position in found.places.items() if key in _DETAILS}
+    for key, pattern in _DETAILS.items():
+        keys |= {at: key for at in columns.unknown if re.search(pattern, columns.headings[at])}
+    first = columns.names[0]
+    for position, key in sorted(keys.items()):
+        whose = re.sub(f"(?:联系|移动|固定)?(?:{_DETAILS[key]}).*", "", columns.headings[position])  # zh only
+        before = sorted(
+            (column for column in columns.names if column.position < position),
+            key=lambda column: column.position,
+        )
+        named = [column for column in before if whose and whose in columns.headings[column.position]]
+        if named or found.places.get(key) == position or not whose:
+            owner = (named or (before if key in first.details else []) or [first])[-1]
+            if owner.details.setdefault(key, position) == position and position in columns.unknown:
+                columns.unknown.remove(position)

@@ -1,0 +1,155 @@
+"""Lists as property offices keep them are read without losing or inventing anybody in silence."""
+
+from datetime import date
+
+import pytest
+
+from micro_projects.community.people.roll import rules
+from micro_projects.community.people.roll.file_parser import read_list, read_table
+from micro_projects.tables import Choices, Sheet, Workbook
+
+
+def read(source, *answers):
+    """Read text, or sheets given as text by name, answering the questions in order."""
+    choices = Choices()
+    for _round in range(2):
+        if isinstance(source, str):
+            parsed = read_list(source.encode(), choices)
+        else:
+            sheets = (
+                Sheet(name, [row.split(",") for row in text.split("\n")], typed=True)
+                for name, text in source.items()
+            )
+            parsed = read_table(Workbook(tuple(sheets)), choices, needs_id_number=False)
+        given = {question.key: answer for question, answer in zip(parsed.questions, answers, strict=False)}
+        choices = Choices(meanings={"same_as": given})
+    return parsed
+
+
+def list_adults(parsed):
+    adults = (row.cells for row in parsed.rows if not rules.is_child(row, date(2026, 6, 1)))
+    return " ".join(f"{cells['household']}{cells['name']}" for cells in adults)
+
+
+def list_noted(parsed):
+    return [note.facts["items"] for note in parsed.notes if "items" in note.facts]
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("房号,业主姓名,共有人\n1-101,刘芳,郭春生\n1-102,,唐丽", "1-101刘芳 1-101郭春生 1-102唐丽"),
+        ("房屋坐落,产权人1,产权人2,紧急联系人\n3栋501,刘芳,张明,王强", "3栋501刘芳 3栋501张明"),
+        ("房号,业主,,共有人,\n,姓名,电话,姓名,电话\n101,刘芳,,张明,", "101刘芳 101张明"),
+        ("楼栋,房号,姓名\n1栋,101,刘芳\n,102,张明\n2栋,101,何静", "1栋101刘芳 1栋102张明 2栋101何静"),
+        ("楼号,单元号,户号,姓名\n1,1,101,刘芳\n1,2,101,张明", "1栋1单元101刘芳 1栋2单元101张明"),
+        ("楼号,房号,姓名\n1,1-101,刘芳\n1,2-101,张明", "1栋1单元101刘芳 1栋2单元101张明"),
+        ("期数,楼栋,房号,姓名\n一期,1,101,刘芳\n2,1,101,张明", "一期1栋101刘芳 2期1栋101张明"),
+        ("楼栋,楼层,房号,姓名\n1,3,01,刘芳\n1,4,东,张明\n1,5,501,何静", "1栋301刘芳 1栋4层东张明 1栋501何静"),
+        ("路名,弄,号,室,产权人\n中山路,128,6,302,刘芳", "中山路128弄6号302刘芳"),
+        ("地址,室号,姓名\n长乐路339弄5号,201,刘芳", "长乐路339弄5号201刘芳"),
+        ("姓名,住址\n刘芳,下沙村三巷5号201", "下沙村三巷5号201刘芳"),
+        ("房号,姓名\n1 1101,刘芳\n11 101,张明", "1-1101刘芳 11-101张明"),
+        ("房号,姓名\n【1栋】,\n二单元,\n101,刘芳\n2栋（共24户）,\n101,张明", "1栋二单元101刘芳 2栋101张明"),
+        ("1栋：\n101 刘芳 张明\n2栋\n101 何静", "1栋101刘芳 1栋101张明 2栋101何静"),
+        ("刘芳 万科城6栋302\n张明 万科城6栋401", "万科城6栋302刘芳 万科城6栋401张明"),
+        ("房号：1-101\n业主：刘芳\n房号：1-102\n业主：张明", "1-101刘芳 1-102张明"),
+        ("楼栋 房号 姓名\n1栋 101 刘芳\n1栋 102 张明 何静", "1栋101刘芳 1栋102张明 1栋102何静"),
+        ("房号,姓名,年龄\n101,刘芳,41\n101,张小明,9\n102,何静,2019.5", "101刘芳"),
+        ("序号,房号,姓名,关系\n1,101,刘芳,户主\n,,张明,配偶", "101刘芳 101张明"),
+        ("房号,户主,家庭成员,关系,年龄\n101,刘芳,刘芳,本人,41\n101,刘芳,张果,子,9", "101刘芳"),
+        (
+            {"1栋": "房号,姓名\n101,刘芳", "表2": "2号楼业主名单\n房号,姓名\n101,张明"},
+            "1栋101刘芳 2号楼101张明",
+        ),
+        ({"表": "1单元,,2单元\n房号,姓名,房号,姓名\n101,刘芳,101,张明"}, "1单元101刘芳 2单元101张明"),
+        (
+            {"5栋": "楼层,01,02\n2,刘芳,张明、何静\n1,空置,马强"},
+            "5栋201刘芳 5栋202张明 5栋202何静 5栋102马强",
+        ),
+    ],
+)
+def test_list_is_read_without_a_question(source, expected):
+    parsed = read(source)
+    assert (list_adults(parsed), parsed.faults) == (expected, [])
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        "刘芳、张明",
+        "刘芳/张明",
+        "刘芳 张明",
+        '"刘芳\n张明"',
+        "刘 芳 张 明",
+        "业主：刘芳 妻张明",
+        "刘芳及张明",
+    ],
+)
+def test_cell_and_typed_line_name_the_same_two_people(cell):
+    typed = " ".join(cell.strip('"').split())
+    assert (
+        list_adults(read(f"房号,姓名\n1-101,{cell}"))
+        == list_adults(read(f"1-101 {typed}"))
+        == "1-101刘芳 1-101张明"
+    )
+
+
+@pytest.mark.parametrize("cell", ["", "无", "空置", "空 置", "未售", "出租", "物业用房", "柳荫置业有限公司"])
+def test_flat_without_a_resident_is_left_out_and_named(cell):
+    parsed = read(f"房号,姓名\n101,刘芳\n102,{cell}")
+    assert (list_adults(parsed), parsed.faults) == ("101刘芳", [])
+    assert list_noted(parsed)[0].startswith("102")
+
+
+@pytest.mark.parametrize("cells", ["张明（已故）,", "张明,2025年3月去世", "张明,已迁出", "张明(9岁),"])
+def test_somebody_marked_as_dead_gone_or_a_child_is_left_out_and_named(cells):
+    parsed = read(f"房号,姓名,备注\n101,刘芳,欠费\n102,{cells}")
+    assert (list_adults(parsed), list_noted(parsed)) == ("101刘芳", ["102 张明"])
+
+
+@pytest.mark.parametrize(
+    ("source", "certain", "answer", "expected"),
+    [
+        ("房号,姓名\n101,张超王超刘桂英", "", "1", "101张超 101王超 101刘桂英"),
+        ("房号,姓名\n101,联系不上\n102,刘芳", "102刘芳", "no", "102刘芳"),
+        ("房号,姓名\n101,刘芳（张明）", "101刘芳", "1", "101刘芳 101张明"),
+        ("房号,姓名,备注\n101,刘芳、张明,丈夫已故", "", "3", "101刘芳"),
+        ("房号,业主,租户\n101,刘芳,赵强", "101刘芳", "yes", "101刘芳 101赵强"),
+        ("苑别,房号,姓名\n梅,101,刘芳\n兰,101,张明", "", "no", "梅101刘芳 兰101张明"),
+        ("6、302 刘芳\n7、302 张明", "", "yes", "6-302刘芳 7-302张明"),
+        (
+            {"东片": "房号,姓名\n101,刘芳", "西片": "房号,姓名\n101,张明"},
+            "",
+            "prefix",
+            "东片101刘芳 西片101张明",
+        ),
+        ({"去年": "房号,姓名\n101,刘芳", "今年": "房号,姓名\n101,张明"}, "", "2", "101张明"),
+    ],
+)
+def test_doubt_is_one_question_and_its_rows_wait_for_the_answer(source, certain, answer, expected):
+    parsed = read(source)
+    assert (list_adults(parsed), len(parsed.questions), bool(parsed.faults)) == (certain, 1, True)
+    answered = read(source, answer)
+    assert (list_adults(answered), answered.faults) == (expected, [])
+
+
+def test_spoilt_building_cell_costs_only_its_own_row():
+    parsed = read("姓名,楼栋,房号\n刘芳,#N/A,101\n张明,1,102")
+    assert (list_adults(parsed), [fault.line for fault in parsed.faults]) == ("1栋102张明", [2])
+
+
+def test_doors_that_start_again_without_a_building_are_noted():
+    assert list_noted(read("房号,姓名\n101,刘芳\n102,张明\n101,何静")) == ["101"]
+
+
+def test_phone_is_kept_only_for_the_person_whose_it_is():
+    rows = ["101,刘芳、张明,13800000011", "102,何静、马强,13800000012/13800000013", "103,孙丽,138****0014"]
+    parsed = read("\n".join(["房号,姓名,电话", *rows]))
+    assert [row.cells["phone"] for row in parsed.rows] == ["", "", "13800000012", "13800000013", ""]
+    assert list_noted(parsed)[-1] == "101；103"
+
+
+def test_cell_of_several_names_is_a_fault_where_each_needs_an_id_number():
+    parsed = read_table(Workbook(text="姓名,证件号码,户号\n刘芳 张明,NEW0000001,101"), None)
+    assert (parsed.rows, [fault.line for fault in parsed.faults]) == ([], [2])
