@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from datetime import datetime
 
 from micro_projects.cycles import diagram_rules
@@ -27,6 +28,14 @@ def find_column(row: Row, now: datetime) -> int:
         return RESTING if rests else DELIVERY
     position = diagram_rules.locate_proposal(row.state)
     return position.at // 2 if position else ELSEWHERE
+
+
+def needs_card(row: Row, drawn_batches: Container[int | None]) -> bool:
+    """Return whether a row outside the columns is shown: not if it is a notice, or a drawn batch, that only waits."""
+    is_shown_elsewhere = row.record.kind == "notice" or (
+        row.record.kind == "batch" and row.record.cycle_id in drawn_batches
+    )
+    return not is_shown_elsewhere or any(step.roles for step in row.steps)
 
 
 def find_disclosure(row: Row) -> str:
