@@ -31,7 +31,7 @@ def find_column(row: Row, now: datetime) -> int:
 
 
 def needs_card(row: Row, drawn_batches: Container[int | None]) -> bool:
-    """Return whether a row outside the columns is shown: not if it is a notice, or a drawn batch, that only waits."""
+    """Return whether a row outside the columns is shown. A notice or a drawn batch that only waits is not."""
     is_shown_elsewhere = row.record.kind == "notice" or (
         row.record.kind == "batch" and row.record.cycle_id in drawn_batches
     )

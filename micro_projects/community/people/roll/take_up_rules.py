@@ -43,6 +43,7 @@ class TakeUp:
         """Whether importing, inviting and confirming are ``past``, ``now`` or ``next``."""
         is_invited = self.applied > 0 if self.by_link else 0 < self.people.joined == self.people.total
         done = (self.has_list, is_invited, self.admitted > 0)
+        current: int | None
         if self.waiting:
             current = 2
         elif self.has_list or self.people.total > _MOST_FOUNDERS:
