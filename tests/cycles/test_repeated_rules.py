@@ -21,6 +21,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle
 from support.integrity_checks import findings
 from support.statements import SIGNED_IN, record_statements
 
@@ -40,7 +41,7 @@ def test_repeated_batch_takes_proposals_at_once_and_verifies(story, tmp_path):
     assert "无需再次表决和张贴，也无需等待" in visits.sees("worker1", "/c/FT-LH/2026/batches/new")
     second = open_batch(story)
     assert propose(second, OTHER, "resident02").code == "FT-LH-2026B2-001"
-    assert "提案征集中" in visits.sees("", "/c/FT-LH/2026B2")
+    assert read_cycle(visits.opens("", "/c/FT-LH/2026B2").html).startswith("now")
     assert "已经生效的公示FT-LH-2026-C1" in visits.sees("", f"/notices/{NOTICE}")
     assert "第2批的规则和日程" in visits.sees("", "/c/FT-LH/notices")
     assert "第2批的规则和日程" not in visits.sees("", "/c/FT-LH/notices?batch=2026")

@@ -36,7 +36,7 @@ def test_home_page_lists_all_communities_by_subdistrict(client, codes):
     )  # activities, figures, sub-districts and which communities have a cycle
     assert "<h1>莲花社区</h1>" in page
     assert 'href="#communities"' in page
-    listed = page.partition("<h3>北山街道</h3>")[2].partition("</section>")[0]
+    listed = page.partition("<h3>北山街道</h3>")[2].partition("</main>")[0]
     assert re.findall(r'href="/c/([^"/]+)"', listed) == codes
 
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})

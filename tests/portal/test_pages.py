@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from builders.objections import Objecting
@@ -12,6 +10,7 @@ from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support import voids
+from support.drawings import read_cycle
 from support.founded import PASSWORD
 from support.voting import VotingScenario
 
@@ -62,10 +61,6 @@ def test_cycle_page_shows_execution_when_voided_round_reopens_no_proposal(inside
     assert "正在审定和实施" in visits.sees("", "/c/FT-LH/2026")
 
 
-def completed_stages(page):
-    return re.findall(r'<span class="hidden">(\w+)（已完成）', page)
-
-
 @pytest.mark.integration
 def test_cycle_ended_without_proposals_shows_only_proposal_stages_done(inside, clock, founded, client):
     story = VotingScenario(inside, clock, founded)
@@ -74,7 +69,7 @@ def test_cycle_ended_without_proposals_shows_only_proposal_stages_done(inside, c
     assert story.cycle.state == "ended"
     for path in ("/", "/c/FT-LH", "/c/FT-LH/2026"):
         page = client.get(path).text
-        assert completed_stages(page) == ["提议", "提议公开"]
+        assert read_cycle(page).split() == ["past"] * 2 + ["skipped"] * 5
         assert "无项目立项" in page
 
 
@@ -88,5 +83,5 @@ def test_cycle_ended_with_approved_project_shows_all_stages_done(inside, clock, 
     with begin_write() as now:
         audit_trail.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     page = client.get("/c/FT-LH/2026").text
-    assert len(completed_stages(page)) == 7
+    assert read_cycle(page).split() == ["past"] * 7
     assert "提案和项目已全部办结" in page

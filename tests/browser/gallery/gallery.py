@@ -112,6 +112,7 @@ def environment(lang: str = "zh") -> Environment:
         lambda text: words.get(text, text),
         lambda one, many, n: words.get(one, one) if n == 1 else words.get(many + "\0many", many),
         newstyle=True,
+        pgettext=lambda context, text: words.get(text, text),
     )
     jinja.filters |= {"money": str, "day": show_day, "moment": show_moment, "last_minute": show_last_minute}
     jinja.filters |= {
