@@ -71,7 +71,9 @@ def test_all_25_answers_from_the_group_count_and_staff_entries_stand_out(app, cl
     assert "评价开始后加入5人" in result
     assert "未受邀居民的回答1人" in result
     assert "不能据此推算" in result
-    assert "40人回答（工作人员代录15份）" in read_text(author, f"/notices/{STEPS}-E5")
+    notice = read_text(author, f"/notices/{STEPS}-E5")
+    assert "40人回答（工作人员代录15份）" in notice
+    assert notice.index("工作人员代录的回答数15") < notice.index("公示全文")
     assert ",true,15,15" in author.client.get(f"/open-data/{PLACE}/2026/evaluations.csv").text
     assert "25位居民中只有40.0%认为已解决" in read_text(year.staff["auditor"], "/audit")
 
