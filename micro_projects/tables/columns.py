@@ -26,8 +26,8 @@ _LIMIT = re.compile(
 )
 """Matches an amount such as 5万元, but not a year before the unit or the 2 of m2."""
 _SIMPLIFIED = str.maketrans(
-    "帐帳賬證號碼電話聯絡繫戶網區職務額餘貸對幣別稱單數價機齡屬樓棟時間備註記開結編鎮員",  # zh only
-    "账账账证号码电话联络系户网区职务额余贷对币别称单数价机龄属楼栋时间备注记开结编镇员",  # zh only
+    "帐帳賬證號碼電話聯絡繫戶網區職務額餘貸對幣別稱單數價機齡屬樓棟時間備註記開結編鎮員業產權關係層門",  # zh only
+    "账账账证号码电话联络系户网区职务额余贷对币别称单数价机龄属楼栋时间备注记开结编镇员业产权关系层门",  # zh only
 )
 _ASIDE = re.compile(
     r"\([^()]*\([^()]*\)[^()]*\)|"

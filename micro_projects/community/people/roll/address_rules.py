@@ -14,7 +14,7 @@ from micro_projects.kernel.chinese import to_simplified
 from micro_projects.tables.cell_types import compact
 
 PLACE_NAME = re.compile(
-    r"\D{1,12}(?:小区|社区|公寓|大厦|广场|宿舍|胡同|别墅|商铺"  # zh only
+    r"\D{1,12}(?:小区|社区|公寓|大厦|广场|宿舍|胡同|别墅|商铺|平房"  # zh only
     r"|[园苑院区村路街道巷弄城府湾庭邸阁轩居里坊庄寨屯楼座栋])"  # zh only
 )
 """The name of an estate, street or building."""
@@ -29,7 +29,7 @@ _TITLE = re.compile(
     "|通讯录|一览|明细|销控).*"  # zh only
 )
 _BAND_NOISE = re.compile(
-    r"\([^()]*[户人套长][^()]*\)|[共计]+\d+[户人套].*|(?:楼栋?|单元|栋|组)长.*|管家.*"  # zh only
+    r"\((?:[^()]*[户人套长][^()]*|[^()\d区期座元]*)\)|[共计]+\d+[户人套].*|(?:楼栋?|单元|栋|组)长.*|管家.*"  # zh only
     r"|(?:19|20)\d\d年(?:度|\d+月)?|^[一二三四五六七八九十]+、|^(?:以下[为是]?|楼[栋号]:)"  # zh only
 )
 _DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
@@ -85,9 +85,18 @@ def read_band(text: str) -> Address | None:
         return None
     if re.search("[、,至~-]", place):  # zh only
         return None
-    if place == band[0] and re.search("[楼座栋阁]$|商铺$", place):  # zh only
+    if place == band[0] and re.search("[楼座栋阁]$|商铺$|平房$", place):  # zh only
         return Address(building=place)
     return Address(*((part or "").removeprefix("第") for part in band.groups()))  # zh only
+
+
+def is_house(band: Address, next_door: str) -> bool:
+    """Return whether what looks like a band is a house without residents: a house number above no room."""
+    return (
+        band.building.endswith("号")
+        and not band.staircase
+        and not re.match(r"\d{3}(?!\d*号)|\d\d?[楼层单]", next_door)
+    )  # zh only
 
 
 def add_unit(part: str, unit: str) -> str:

@@ -87,11 +87,11 @@ WITH_HOME = Table((*ROLL.columns, *HOME.values(), *_FURTHER), most=MOST, warn_ab
 _LIST_HEADINGS = {
     "name": "居民姓名 名字 业主姓名 业主 业主名称 产权人姓名 产权人 权利人 所有权人 房主 "  # zh only
     "房主姓名 客户名称 客户姓名 购房人 户主姓名 户主 户名 住户姓名 住户 居住人 承租人 "  # zh only
-    "租户 联系人",  # zh only
+    "租户 联系人 Owner",  # zh only
     "household": "房间号 室号 室 房间 楼栋房号 房屋号 房屋 户室 门牌号 门牌 门号 户号 户 户别 户位 "  # zh only
     "房屋编号 房间编号 房产编号 房产 房屋名称 户编号 家庭编号 房屋地址 房屋坐落 坐落 "  # zh only
-    "住址 家庭住址 现住址 居住地址 现居住地址 家庭地址 详细地址 地址 户籍编号 户口簿号",  # zh only
-    "building": "楼栋号 楼号 栋号 栋 幢号 幢 楼幢 楼座 楼宇 楼栋名称 座 座号 栋数 楼",  # zh only
+    "住址 家庭住址 现住址 居住地址 现居住地址 家庭地址 详细地址 地址 户籍编号 户口簿号 Flat Room Unit",  # zh only
+    "building": "楼栋号 楼号 栋号 栋 幢号 幢 楼幢 楼座 楼宇 楼栋名称 座 座号 栋数 楼 Block",  # zh only
     "staircase": "单元号 门栋 门洞 楼门 梯号",  # zh only
 }
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")

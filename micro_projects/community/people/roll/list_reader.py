@@ -196,6 +196,9 @@ class ListReader:
         self._listed[_REMARKS] += [
             f"{flat} {remark}" for remark in remarks if name_rules.find_absent([*residents], remark) == []
         ]
+        self._listed[_REMARKS] += [
+            f"{flat} {each}" for each in household.remarks if name_rules.may_name_somebody(each)
+        ]
         present = self._leave_out_absent([*residents], [*remarks, *household.remarks], household.source, flat)
         return [residents[name] for name in present]
 
@@ -222,11 +225,14 @@ class ListReader:
         kept = phones[: len(names)] if is_alone or len(phones) == len(names) else []
         if names and (kept != phones or "" in phones or (people.details.get("national_id") and not is_alone)):
             self.note_unused(flat)
-        details = people.details if is_alone else {}
-        return [
-            {"name": name, "phone": phone} | details
-            for name, phone in zip(names, [*kept, *[""] * len(names)], strict=False)
-        ]
+        persons = [{"name": name, "phone": ""} | (people.details if is_alone else {}) for name in names]
+        for person, phone in zip(persons, kept, strict=False):
+            person["phone"] = person["phone"] or phone
+        ages = re.split("[、，,/ ]+", people.details.get("age", ""))  # zh only
+        if len(ages) == len(names) > 1:
+            for person, age in zip(persons, ages, strict=True):
+                person["age"] = age
+        return persons
 
     def _leave_out_absent(
         self, names: list[str], remarks: Sequence[str], source: Source, flat: str

@@ -43,7 +43,7 @@ _SHORT_NAME = re.compile(f"(?:{_COMPOUND}|[{_SURNAMES}{RARE}]){_HAN}{{1,2}}")
 _TWO_SURNAMES = re.compile(f"[{_COMMON}]{{2}}{_HAN}{{2}}")
 _NO_FULL_NAME = re.compile(
     "先生|女士|小姐|太太|阿姨|师傅|老师|医生|经理|老板|主任|大[爷妈姐哥]|奶奶|爷爷|某|^阿.$|"  # zh only
-    ".[总姐哥叔婶妈爸房室库户厅]$"  # zh only
+    ".[总姐哥叔婶妈爸房室库户厅巷弄街区]$"  # zh only
 )
 _ROLE = (
     "[原前现新]?(?:业主|户主|房主|房东|产权人)|共有人?|本人|配偶|爱人|妻子|丈夫|老伴|儿子|女儿|"  # zh only
@@ -54,7 +54,7 @@ _FILLER = re.compile(
     rf"{_ROLE}|[租和及与]|[常自租暂居]住|常驻|已?入住|党员|高龄|独居|楼长|单元长|[汉回满]族"  # zh only
     r"|[\d一二两三四五六]+[人口]|\W+"  # zh only
 )
-_AND_OTHERS = re.compile(r"夫妻|夫妇|[一全]家|等(?:[\d一二两三四五六]+人)?")  # zh only
+_AND_OTHERS = re.compile(r"夫妻|夫妇|[一全]家(?:.口)?|等(?:[\d一二两三四五六]+人)?")  # zh only
 _LABELLED = re.compile(
     rf"(?:{_ROLE})?[\W\d_]*([^\W\d]{{2,}}?)(?:业主|户主|租户|本人|({_AND_OTHERS.pattern}|\d.*))?[^\w*]*"  # zh only
 )
@@ -67,10 +67,11 @@ _NOBODY = re.compile(
     "活动室|工作室|超市|商行|.店|.厂).{0,4}"  # zh only
 )
 _ABSENT = re.compile(
-    r"(?:本人)?(?:已经?|因病)?(?:去世|死亡|过世|逝世|病故|身故|[迁搬][出走离]|注销|退租)了?"  # zh only
+    r"(?:本人)?(?:已经?|因病)?(?:去世|死亡|过世|逝世|病故|身故|[迁搬][出走离至往到去]|注销|退租)了?"  # zh only
     r"|已故|亡故|^[故亡]$|未成年人?|[婴幼]儿|儿童|(?<![\d.])(?:1[0-7]|\d)周?岁"  # zh only
 )
-_SOLD = re.compile("过户|转让|[卖售][给予出]|已卖|已出售|[原前](?:业主|户主|住户)")  # zh only
+_SOLD = re.compile("过户|转让|[卖售][给予出]|已卖|已出售|[原前新现](?:业主|户主)|[原前]住户")  # zh only
+_SOMEBODY = re.compile(f"(?:{_ROLE}|租给|由)[:： ]?[{_COMMON}]{_HAN}")  # zh only
 _SPREAD_NAME = re.compile(
     rf"(?<!\w)(?:{_COMPOUND}|(?![男女妻夫子无空和及与]){_HAN}) +{_HAN}"  # zh only
     rf"(?:{_HAN}| +(?![{_SURNAMES}] +{_HAN}|[男女妻夫]){_HAN})?(?!\w)"  # zh only
@@ -203,6 +204,11 @@ def _divide_names(word: str) -> list[tuple[str, ...]]:
                 tails = [(rest,)] if is_name(rest) else []
                 readings += [(word[:end], *tail) for tail in (*tails, *_divide_names(rest))]
     return readings
+
+
+def may_name_somebody(remark: str) -> bool:
+    """Return whether a remark mentions a relative or tenant by name."""
+    return _SOMEBODY.search(remark) is not None
 
 
 def find_absent(names: Sequence[str], remark: str) -> list[str] | None:

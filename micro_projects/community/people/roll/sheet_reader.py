@@ -11,6 +11,7 @@ from micro_projects.community.people.roll import name_rules
 from micro_projects.community.people.roll.address_rules import (
     Address,
     add_unit,
+    is_house,
     names_building,
     read_band,
     shorten_address,
@@ -50,8 +51,12 @@ _RESIDENT_ANSWERS = {YES: Note(N_("列入")), NO: Note(N_("不列入"))}
 _TELLS_APART = N_("房号相同的行，“%(heading)s”列却不同（如%(flat)s：%(typed)s）。它们是同一户吗？")
 _APART_ANSWERS = {NO: Note(N_("不是，该列是地址的一部分")), YES: Note(N_("是同一户，不读取该列"))}
 _DOOR_HEADING = re.compile("^@|门牌|房间|室|(?<!楼栋)房号")  # zh only
+_LEADER = re.compile("(?:楼栋?|单元|组)长|管家")  # zh only
 _HEAD = re.compile("户主|业主|本人|产权人")  # zh only
-_NAMES = replace(ROLL.by_key["name"], kind=Kind(lambda value, _format: str(value)))
+_NAMES = replace(
+    ROLL.by_key["name"],
+    kind=Kind(lambda value, _format: value if isinstance(value, str) else cell_types.as_text(value)),
+)
 _ROWS_WITHOUT_IDS = Table((_NAMES, ROLL.by_key["household"], ROLL.by_key["grid"]), most=ROLL.most)
 """The columns without which a row cannot be imported. A bad phone number keeps nobody off such a roll."""
 
@@ -75,6 +80,7 @@ class SheetReader:
         """By row index, the address of the band above it and its own address cells."""
         self._defaults: dict[int, Mapping[str, Value] | None] = {}
         self._spoilt: dict[int, Fault] = {}
+        self._first_names: set[str] = set()
         self._named: set[tuple[Address, str, str]] = set()
 
     def describe(self) -> Layout:
@@ -123,6 +129,7 @@ class SheetReader:
             *(self._spoilt[row.line] for row in parsed.rows if row.line in self._spoilt),
         ):
             self._reader.set_aside(self._locate(fault.line), replace(fault, sheet=self._label))
+        self._first_names = {row.cells["name"] for row in parsed.rows}
         households = [self._build_household(row) for row in parsed.rows if row.line not in self._spoilt]
         self._reader.households += self._tell_flats_apart(households)
         details = {key: found.written[at] for key, at in self._columns.names[0].details.items()}
@@ -147,10 +154,13 @@ class SheetReader:
         for index in range(self._found.below, len(rows)):
             door = self._get_text(index, self._door_position)
             name = self._get_text(index, self._columns.names[0].position)
-            if not (door and name):
+            if not (door and name) or _LEADER.match(name):
                 filled = list_filled_cells(rows[index]).items()
                 cells = [text for at, text in filled if at != self._columns.numbering or not text.isdigit()]
                 if not cells or reading.is_foot(cells[0], like_a_row=bool(door)):
+                    continue
+                if not name and re.search("[小合]计$", cells[0]):  # zh only
+                    self._defaults[index] = None
                     continue
                 if further := self._read_band_row(index, cells, door):
                     band = band.continue_with(further).fill_from(Address(staircase=staircase))
@@ -162,15 +172,39 @@ class SheetReader:
                 parts = self._fill_address(index, parts)
                 self._homes[index] = band, parts
                 self._fill_row(index, door, name)
+        if not self._needs_id_number:
+            self._require_buildings()
+
+    def _require_buildings(self) -> None:
+        """Fill in no building if the first row has none: it may then be written beside the middle of its flats."""
+        position = self._found.places.get("building", -1)
+        rows = [index for index, (band, _parts) in self._homes.items() if not band.building]
+        empty = [index for index in rows if not self._homes[index][1].get(position)]
+        if (
+            position not in self._columns.address
+            or not empty
+            or empty[0] != rows[0]
+            or len(empty) == len(rows)
+        ):
+            return
+        for index in rows:
+            if not (
+                self._get_text(index, position) or names_building(self._get_text(index, self._door_position))
+            ):
+                self._spoilt[index + 1] = Fault(
+                    index + 1, reading.EMPTY, {"column": self._found.written[position]}
+                )
 
     def _read_band_row(self, index: int, cells: Sequence[str], door: str) -> Address | None:
         """Return the address in a row that only names a building or the like. A lone house number is a vacant flat."""
         if len(cells) > 3 or (door and door != cells[0]):
             return None
-        is_house = re.search(r"\d号$", door) and not any(
-            top == index for (top, _), _ in self._found.sheet.merged
-        )  # zh only
-        return None if is_house else read_band(" ".join(cells))
+        band = read_band(" ".join(cells))
+        is_last = index + 1 == len(self._found.sheet.rows)
+        next_door = "" if is_last else self._get_text(index + 1, self._door_position)
+        return (
+            None if band and door and is_house(band, next_door) and re.search(r"\d|^$", next_door) else band
+        )
 
     def _fill_address(self, index: int, above: Mapping[int, str]) -> dict[int, str]:
         """Return a row's address cells. An empty one repeats the row above, unless a larger part has changed."""
@@ -285,7 +319,12 @@ class SheetReader:
             }
             people = self._read_people(index, column, str(self._get_cell(index, column.position)), door)
             is_new = any((address, door, mention.word) not in self._named for mention in people.cell.mentions)
-            if is_new and self._is_resident(column, household.source):
+            has_own_row = all(mention.word in self._first_names for mention in people.cell.mentions)
+            if (
+                is_new
+                and (column.is_certain or not has_own_row)
+                and self._is_resident(column, household.source)
+            ):
                 household.people.append(people)
         return household
 
@@ -329,6 +368,10 @@ class SheetReader:
                         mention.doubt() for mention in mixed.mentions if not mention.readings
                     ]
                     self._reader.note_unused(door)
+        if people.details.get("national_id") and len(people.cell.mentions) == 1:
+            mention = people.cell.mentions[0]
+            if mention.readings == ((mention.word,),):  # whoever has an ID number is a person
+                people.cell.mentions = [Mention(mention.word)]
         people.cell.phones += [people.details.pop("phone")] if "phone" in people.details else []
         return people
 

@@ -1,4 +1,4 @@
-"""Sheets that are laid out for printing: tables side by side, and a grid of floors and doors."""
+"""Sheets that are laid out for printing: tables side by side or below each other, and a grid of floors and doors."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import re
 from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import pairwise, takewhile
 
 from micro_projects.community.people.roll.address_rules import Address, read_band
 from micro_projects.community.people.roll.file_columns import WITHOUT_IDS
@@ -20,6 +21,7 @@ from micro_projects.tables.workbook import Value
 _DOOR = re.compile(
     r"(?:\d{1,2}-){0,2}\d{1,4}[室号户房]{0,2}|[A-H][户室]?|[东西南北中左右]{1,2}[户门室]"  # zh only
 )
+_MOST_TABLES = 200
 _FLOOR = re.compile(r"[-负]?[\d一二三四五六七八九十]{1,3}[层楼F]?")  # zh only
 
 
@@ -35,6 +37,29 @@ def list_filled_cells(row: Sequence[Value]) -> dict[int, str]:
 def locate_row(number: int, row: Sequence[Value], label: str) -> Source:
     """Return a row's number and text; `label` is its sheet's name if several are read."""
     return Source(number, ",".join(list_filled_cells(row).values()), label)
+
+
+def split_stack(found: Headings) -> list[Sheet]:
+    """Return the tables that stand below each other with different headings, each with only its own rows."""
+    rows = found.sheet.rows
+    starts = [0]
+    heading = rows[found.first] if rows else ()
+    for index in range(found.below, len(rows)):
+        words = (cell for cell in rows[index] if isinstance(cell, str) and cell[-1:].isalpha())
+        if {"name", "household"} <= {WITHOUT_IDS.names.get(word, ("",))[0] for word in words} and rows[
+            index
+        ] != heading:
+            heading = rows[index]
+            titles = takewhile(
+                lambda above: len(list_filled_cells(rows[above])) < 2, range(index - 1, starts[-1], -1)
+            )
+            starts.append(min(titles, default=index))
+    if len(starts) > _MOST_TABLES:
+        return [found.sheet]
+    return [
+        replace(found.sheet, rows=[*[()] * start, *rows[start:end]])
+        for start, end in pairwise([*starts, len(rows)])
+    ]
 
 
 def split_blocks(found: Headings) -> list[Sheet]:

@@ -25,6 +25,7 @@ _ZONE = re.compile(
     "([弄巷排组])[号别]?|村民小(组)|组团|(?:自然)?村)"  # zh only
 )
 _HOUSE_NUMBER = re.compile("门牌号?|号")  # zh only
+_SERIAL = re.compile("户号|编[号码]")  # zh only
 _MAIL = re.compile("通[讯信]|户[籍口]|联系|邮寄|身份证|工作|单位")  # zh only
 _FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|其他|常住|居住人|住户|居民|^姓名.")  # zh only
 _OWNER = re.compile("业主|产权|权利|户主|房主|购房|所有")  # zh only
@@ -71,7 +72,10 @@ class ListColumns:
 
 
 def adopt_columns(found: Headings) -> Headings:
-    """Where none was found, take the first column of owners for the name, and a unit on a floor for the door."""
+    """Find the name and flat where the headings do not say it plainly.
+
+    The first column of owners is the name, a unit on a floor is the door, and an address beats a serial number.
+    """
     places = dict(found.places)
     free = {
         at: heading for at, heading in found.written.items() if at not in {*places.values(), *found.chosen}
@@ -88,6 +92,12 @@ def adopt_columns(found: Headings) -> Headings:
     if "household" not in places and {"name", "floor", "staircase"} <= places.keys() and not free:
         places["household"] = places.pop("staircase")
         guessed = [*(key for key in guessed if key != "staircase"), "household"]
+    homes = [at for at, heading in free.items() if normalize_heading(heading) in HOME["address"].headings]
+    is_serial = (
+        _SERIAL.search(found.written.get(places.get("household", -1), "")) and "building" not in places
+    )
+    if is_serial and homes and places["household"] not in found.chosen:
+        places["household"] = homes[0]
     return replace(found, places=places, guessed=tuple(guessed))
 
 

@@ -99,11 +99,13 @@ def _find_parts(book: Workbook, table: Table, choices: Choices) -> tuple[Sequenc
 
 def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> list[_Part]:
     found = _locate(sheet, table, choices)
-    blocks = [_locate(block, table, choices) for block in sheet_shapes.split_blocks(found)] or [found]
+    sides = sheet_shapes.split_blocks(found)
+    tables = sides or (sheet_shapes.split_stack(found) if table is WITHOUT_IDS else [])
+    blocks = [_locate(block, table, choices) for block in tables] if len(tables) > 1 else [found]
     named = read_band(name) or Address()
     if all(set(table.needed) <= block.places.keys() for block in blocks):
         return [
-            _Part(block.sheet, block, named.fill_from(_read_titles(block)), len(blocks) > 1)
+            _Part(block.sheet, block, named.fill_from(_read_titles(block)), bool(sides))
             for block in blocks
             if any(map(any, block.sheet.rows[block.below :]))
         ]

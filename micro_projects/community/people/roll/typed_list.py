@@ -9,7 +9,13 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from micro_projects.community.people.roll import name_rules
-from micro_projects.community.people.roll.address_rules import PLACE_NAME, Address, names_building, read_band
+from micro_projects.community.people.roll.address_rules import (
+    PLACE_NAME,
+    Address,
+    is_house,
+    names_building,
+    read_band,
+)
 from micro_projects.community.people.roll.file_columns import MOST, WITHOUT_IDS
 from micro_projects.community.people.roll.flat_rules import split_flat
 from micro_projects.community.people.roll.list_reader import (
@@ -48,7 +54,7 @@ _UNIT = "(?:号[楼院]|#楼|单元|[栋棟幢座楼樓层期区號号门弄巷�
 _NUMBER = "(?<![0-9A-Za-z])[A-Za-z]?[0-9]{1,5}[A-Za-z]?(?![0-9A-Za-z])"
 # Numerals that run on from a name could end it, so only a lone one counts there.
 _SPELLED = rf"(?<![^\W园苑区期栋幢座楼元村路街]){_NUMERAL}{{1,3}}|(?<!{_NUMERAL}){_NUMERAL}"  # zh only
-_SIDE = r"[东西南北中左右]{1,2}(?:[户门室]|(?!\w))"  # zh only
+_SIDE = r"[东西南北中左右前后]{1,2}(?:[户门室]|(?!\w))"  # zh only
 _PART = rf"{_NUMBER}|(?<![A-Za-z])[A-Za-z]|{_SPELLED}|(?<=[栋幢座楼期])(?:[东西南北中]|负\d)"  # zh only
 _FLAT = re.compile(
     r"(?:(?<=[巷街路同弄号])[甲乙丙丁])?"  # zh only
@@ -108,10 +114,10 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
     )
     is_numbered = _is_numbered(lines)
     has_begun = False
-    for line in lines:
+    for line, following in zip(lines, [*(line.text for line in lines[1:]), ""], strict=False):
         source = line.source
         quote = {"typed": source.text[:_LONGEST_QUOTE]}
-        if band := read_band(line.text):
+        if (band := read_band(line.text)) and not is_house(band, following):
             address = address.continue_with(band)
         elif (
             _is_heading(line.text)
@@ -231,7 +237,7 @@ def _read_line(source: Source, line: str, address: Address, places: Mapping[str,
         unused = cells.pop(-1 if cells[0].mentions else 0)
         if unused.mentions or not all(cell.mentions or cell.remarks for cell in cells):
             raise CellError(_NO_FLAT)
-    households = []
+    households: list[Household] = []
     for flat, cell in zip(flats, cells, strict=True):
         door = re.sub(r"[\s,]", "", re.sub(r"(?<=\d)[ .,]+(?=\d)", "-", flat[0]))
         home = Address(address.place, address.area) if place or names_building(door) else address

@@ -48,6 +48,13 @@ def list_noted(parsed):
         ("楼栋,楼层,房号,姓名\n1,3,01,刘芳\n1,4,东,张明\n1,5,501,何静", "1栋301刘芳 1栋4层东张明 1栋501何静"),
         ("路名,弄,号,室,产权人\n中山路,128,6,302,刘芳", "中山路128弄6号302刘芳"),
         ("地址,室号,姓名\n长乐路339弄5号,201,刘芳", "长乐路339弄5号201刘芳"),
+        ("户号,姓名,现住址\n001,刘芳,柳荫路3栋201", "柳荫路3栋201刘芳"),
+        ("棟,房號,業主姓名\n1,101,劉芳", "1栋101劉芳"),
+        ("1栋,\n房号,业主\n101,刘芳\n2栋,\n业主,房号\n张明,101", "1栋101刘芳 2栋101张明"),
+        ("房号,姓名\n3幢(老楼),\n101,刘芳\n9栋,楼长：张明\n101,何静", "3幢101刘芳 9栋101何静"),
+        ("房号,姓名,年龄\n101,刘芳、张果,60、8", "101刘芳"),
+        ("桂花巷\n3号（空）\n5号 刘芳\n6号\n101 张明", "5号刘芳 6号101张明"),
+        ("门牌,姓名\n3号,\n5号,刘芳\n6号,\n101,张明", "5号刘芳 6号101张明"),
         ("姓名,住址\n刘芳,下沙村三巷5号201", "下沙村三巷5号201刘芳"),
         ("房号,姓名\n1 1101,刘芳\n11 101,张明", "1-1101刘芳 11-101张明"),
         ("房号,姓名\n【1栋】,\n二单元,\n101,刘芳\n2栋（共24户）,\n101,张明", "1栋二单元101刘芳 2栋101张明"),
@@ -137,6 +144,11 @@ def test_doubt_is_one_question_and_its_rows_wait_for_the_answer(source, certain,
 def test_spoilt_building_cell_costs_only_its_own_row():
     parsed = read("姓名,楼栋,房号\n刘芳,#N/A,101\n张明,1,102")
     assert (list_adults(parsed), [fault.line for fault in parsed.faults]) == ("1栋102张明", [2])
+
+
+def test_building_written_beside_the_middle_of_its_flats_is_not_filled_down():
+    parsed = read("楼栋,房号,姓名\n,101,刘芳\n1栋,102,张明\n,101,何静\n2栋,102,马强")
+    assert (list_adults(parsed), [fault.line for fault in parsed.faults]) == ("1栋102张明 2栋102马强", [2, 4])
 
 
 def test_doors_that_start_again_without_a_building_are_noted():
