@@ -4,18 +4,10 @@ from __future__ import annotations
 
 from flask import current_app, render_template, url_for
 from markupsafe import Markup
-from sqlalchemy import func, select
 
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.invitations.queries import has_imported_list
-from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.community.people.requests.join_models import JoinApplication
-from micro_projects.community.people.requests.join_queries import joins_by_link
-from micro_projects.community.people.requests.models import PersonRequest
-from micro_projects.community.people.roll.take_up_rules import Share, TakeUp, count_by_building
+from micro_projects.community.people.roll.take_up_queries import load_take_up
 from micro_projects.community.people.roll.views import get_managed_community
-from micro_projects.community.places.models import Place
-from micro_projects.extensions import db
 from micro_projects.web.access import allow
 
 
@@ -26,7 +18,7 @@ def show_residents(place: str) -> str:
     from micro_projects.web.pdf.render import draw_qr_code
 
     community = get_managed_community(place)
-    take_up = _load_take_up(community)
+    take_up = load_take_up(community)
     join_url = current_app.extensions["settings"].base_url + url_for("people.join", place=community.code)
     return render_template(
         "community/people/roll/residents.html",
@@ -34,35 +26,4 @@ def show_residents(place: str) -> str:
         take_up=take_up,
         join_url=join_url,
         join_code=Markup(draw_qr_code(join_url)) if take_up.by_link else "",  # nosec B704 - generated SVG
-    )
-
-
-def _load_take_up(place: Place) -> TakeUp:
-    can_sign_in = (Account.password_hash != "") & Account.closed_at.is_(None)
-    homes = db.session.execute(
-        select(RollEntry.household, func.count().filter(can_sign_in), func.count())
-        .outerjoin(Account, Account.person_id == RollEntry.person_id)
-        .where(RollEntry.place_id == place.id, RollEntry.removed_at.is_(None))
-        .group_by(RollEntry.household)
-        .order_by(RollEntry.household)
-    ).all()
-    flats = {flat: joined > 0 for flat, joined, _total in homes if flat}
-    is_admitted = (PersonRequest.kind == "register") & (PersonRequest.outcome == "confirmed")
-    is_waiting = PersonRequest.decided_at.is_(None)
-    applied, admitted, waiting = db.session.execute(
-        select(
-            func.count(JoinApplication.id), func.count().filter(is_admitted), func.count().filter(is_waiting)
-        )
-        .outerjoin_from(PersonRequest, JoinApplication, JoinApplication.id == PersonRequest.id)
-        .where(PersonRequest.place_id == place.id)
-    ).one()
-    return TakeUp(
-        people=Share(sum(home[1] for home in homes), sum(home[2] for home in homes)),
-        flats=Share(sum(flats.values()), len(flats)),
-        buildings=count_by_building(flats.items()),
-        has_list=has_imported_list(place.id),
-        by_link=joins_by_link(place),
-        applied=applied,
-        admitted=admitted,
-        waiting=waiting,
     )

@@ -7,7 +7,7 @@ import pytest
 
 from builders.visitors import Visits
 from micro_projects.community.people.requests.models import PersonRequest
-from micro_projects.community.people.roll import take_up_views
+from micro_projects.community.people.roll import take_up_queries
 from micro_projects.community.people.roll.take_up_rules import Share, TakeUp, count_by_building
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
@@ -58,7 +58,7 @@ def test_request_to_correct_a_name_is_no_application(inside, clock):
     place = place_queries.community("FT-LH")
     with begin_write() as now:
         db.session.add(PersonRequest(token="name", kind="name", place_id=place.id, asked_at=now))
-    take_up = take_up_views._load_take_up(place)
+    take_up = take_up_queries.load_take_up(place)
     assert (take_up.applied, take_up.admitted, take_up.waiting) == (0, 0, 1)
     assert 0 < take_up.flats.joined <= take_up.flats.total <= take_up.people.total
     page = Visits(inside, clock).opens("worker1", PAGE).html
