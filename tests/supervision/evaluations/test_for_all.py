@@ -1,11 +1,13 @@
 """Under `evaluation_for_all`, every eligible resident's answer counts, and staff's entries are shown apart."""
 
+import pypdfium2
 import pytest
 from sqlalchemy import func, select, update
 from sqlalchemy.exc import DBAPIError
 
 from builders.money_checks import assert_records_are_sound
 from builders.projects import Works
+from builders.purchases import ProjectForms
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
@@ -88,3 +90,12 @@ def test_staff_entries_get_their_own_result_unless_one_was_unlinked(works, is_er
     works.answered(3, 2).pass_days(16)
     evaluation = queries.newest(works.project.id)
     assert (evaluation.yes, evaluation.staff_answers, evaluation.staff_yes) == (7, 6, staff_yes)
+
+
+def test_questionnaires_are_printed_for_one_page_of_the_roll(works):
+    slips = [invitee.asked.slip for invitee in queries.list_invitees(queries.newest(works.project.id).id)]
+    worker = ProjectForms(works).sign_in("worker1")
+    form = worker.get(f"/projects/{works.code}/evaluation/asked?after=100").form("/slips")
+    document = pypdfium2.PdfDocument(worker.client.post(form.action, data=form.values).content)
+    text = "".join(page.get_textpage().get_text_range() for page in document)
+    assert [slip for slip in slips if slip in text] == slips[100:200]
