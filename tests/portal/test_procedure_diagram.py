@@ -139,6 +139,7 @@ def test_a_new_community_draws_nothing_as_done(client, inside):
         assert page.status_code == 200, url
         assert re.findall(r"is-past|¥0\b", page.text) == [], url
     assert "本年度尚无资金入账" in page.text
+    assert read_cycle(client.get("/").text).split() == ["next"] * 7
 
 
 def test_home_lists_every_open_notice_of_its_community(works, client):
