@@ -48,7 +48,7 @@ def owner(app, clock):
     with app.app_context():
         person_id = people_queries.account("resident01").person_id
         name, flat = people_queries.secret(person_id, "name"), people_queries.entry_of(person_id).household
-    assert f'href="/register?next={ROUND}"' in open_browser(app).get(ROUND).text
+    assert f'href="/join?next={ROUND}"' in open_browser(app).get(ROUND).text
     phone, line = apply(app, name, flat, "/join?place=FT-LH")
     confirm_one(sign_in(app, "worker1"), line, place="FT-LH")
     phone.get("/join/status")

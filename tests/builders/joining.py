@@ -18,9 +18,14 @@ def apply(app, name, flat, path="/join", **fields):
 
 
 def import_list(staff, residents, place=PLACE):
-    """Put (name, flat) pairs on the roll, in two submissions."""
+    """Put (name, flat) pairs on the roll, in two submissions; namesakes, in a third, as different people."""
     pasted = "\n".join(f"{name}\t{flat}" for name, flat in residents)
-    return staff.submit(staff.submit(f"/c/{place}/roll/import", pasted=pasted), "/confirm")
+    page = staff.submit(f"/c/{place}/roll/import", pasted=pasted)
+    if page.form("/confirm") is None:
+        asked = page.form("/import").values["value_from"]
+        is_for_all = 'id="all-namesakes"' in page.text
+        page = staff.submit(page, "/import", value_to=[""] * is_for_all + ["new"] * (len(asked) - is_for_all))
+    return staff.submit(page, "/confirm")
 
 
 def paste(staff, lines, place=PLACE):

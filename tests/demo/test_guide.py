@@ -34,7 +34,7 @@ def test_a_newcomer_joins_by_the_link_and_submits_the_example(app):
         status = visitor.send(form, "/join", name="Anna Lee", household="9-901")
         welcome = visitor.send(status, "/demo/confirm")
         example = visitor.get(
-            unescape(re.search(r'class="button act join-wide" href="([^"]+)"', welcome.text)[1])
+            unescape(re.search(r'class="button act join-wide" href="([^"]+)"', welcome.html)[1])
         )
         receipt = visitor.send(example, "/proposals/new", send="1")
         assert receipt.path.endswith("/receipt")

@@ -39,7 +39,7 @@ class JoinForm(Form):
         [required(), at_most(40), CellValidator(cell_types.NAME)],
         render_kw={"autocomplete": "name"},
     )
-    building = SelectField(_l("楼栋"), [at_most(60)], choices=[], validate_choice=False, default="")
+    building = SelectField(_l("楼栋"), choices=[], validate_choice=False, default="")
     household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)])
     phone = TelField(
         _l("手机号"), [at_most(40), CellValidator(cell_types.PHONE)], description=_l("仅凭邀请码加入时保存。")
@@ -65,8 +65,8 @@ class JoinForm(Form):
             ]
 
     def validate_building(self, field: SelectField) -> None:
-        """Refuse a door alone where there are buildings to choose from."""
-        if (
-            field.choices and not field.data and (self.household.data or "").rstrip("室房号").isdigit()
-        ):  # zh only
+        """Refuse a building that was not offered, and a door alone where there are buildings to choose from."""
+        is_door_alone = (self.household.data or "").rstrip("室房号").isdigit()  # zh only
+        is_offered = any(choice.value == field.data for choice in field.choices)
+        if (field.data and not is_offered) or (field.choices and not field.data and is_door_alone):
             raise ValidationError(_("请选择楼栋。"))

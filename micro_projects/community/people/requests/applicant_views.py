@@ -61,19 +61,18 @@ def _sign_in_confirmed_applicant() -> Response | None:
     confirmed = [held for held in applicant_phone.list_held() if held.application.epoch is not None]
     if remembered_phone.is_shared() and request.endpoint != "people.show_application":
         return None  # a counter's next user may be somebody else
-    is_signed_in = bool(confirmed) and current_user.is_authenticated
     wanted = request.args.get("applicant")
     confirmed.sort(key=lambda held: (held.token != wanted, held.application.id))
     held = next((held for held in confirmed if _has_room(held.application.person_id or 0)), None)
     if held is None:
         return None
+    was_signed_in = current_user.is_authenticated
     with begin_write() as at:
         account = join_actions.claim_account(VISITOR, held.application, at)
     applicant_phone.drop_application(held)
     if account is None or not resident_views.remember_resident(account, at, shown_policy=held.policy):
         return None
-    is_alone = not is_signed_in and len(confirmed) == 1
-    return redirect(_choose_first_page(held, account.person_id, is_alone=is_alone), 303)
+    return redirect(_choose_first_page(held, account.person_id, is_current=not was_signed_in), 303)
 
 
 def _has_room(person_id: int) -> bool:
@@ -83,7 +82,7 @@ def _has_room(person_id: int) -> bool:
     return bool(current_user.until) and phones.fits_beside(list(phones.load_phone().members), person_id)
 
 
-def _choose_first_page(held: applicant_phone.HeldApplication, person_id: int, *, is_alone: bool) -> str:
+def _choose_first_page(held: applicant_phone.HeldApplication, person_id: int, *, is_current: bool) -> str:
     """Return the page that says "confirmed" if the applicant came back to look, or else the page that they opened."""
     own_page = same_site(request.full_path.rstrip("?"), "")
     is_proposing = request.endpoint == "proposals.new" or request.args.get("do") == "propose"
@@ -94,7 +93,7 @@ def _choose_first_page(held: applicant_phone.HeldApplication, person_id: int, *,
     next_page = own_page
     if came_to_look:
         next_page = held.next_page if is_repeat else same_site(request.args.get("next"), held.next_page)
-    if held.application.way == "recovered" and is_alone and not phones.load_phone().is_shared:
+    if held.application.way == "recovered" and is_current:
         return url_for("counter.review_own_actions", next=next_page or None)
     if not came_to_look:
         return next_page or url_for("front.home")

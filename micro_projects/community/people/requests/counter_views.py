@@ -19,6 +19,7 @@ from micro_projects.community.people.requests.forms import ConfirmApplicant, Pas
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.pasted_chat import find_chat, render_chat
 from micro_projects.community.people.roll import households
+from micro_projects.community.people.roll.removed_queries import RemovedResident
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
@@ -27,7 +28,13 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
+
+
+@bp.app_template_global("describe_removal")
+def _describe_removal(resident: RemovedResident) -> str:
+    return translate_message(resident.describe())
 
 
 @bp.get("/c/<place>/requests")

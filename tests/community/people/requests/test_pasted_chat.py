@@ -133,7 +133,7 @@ def test_one_name_at_two_flats_is_not_ticked_twice(app, staff):
 
 
 def test_relative_joins_the_listed_flat_once_known_to_live_there(app, staff):
-    page = paste(staff, [apply(app, "孙丽", "6-302")[1]])
+    page = paste(staff, [apply(app, "孙丽", "6 302")[1]])
     assert "确知住在6栋1单元302且已成年" in page.text
     ((question, answers),) = page.form("/confirm").choices.items()
     staff.submit(page, "/confirm", **{question: next(answer for answer in answers if "1单元" in answer)})
@@ -150,8 +150,9 @@ def test_form_offers_only_imported_buildings_of_five_flats(app, clock, staff):
     form = open_browser(app).get("/join").form("/join")
     assert form.choices["building"] == ["", "6栋1单元", "elsewhere"]
     assert "后街12号" in apply(app, "何苗", "后街12号", building="elsewhere")[1]
-    with pytest.raises(AssertionError, match="422"):
-        apply(app, "何苗", "302")
+    for building in ("", "7栋2单元"):
+        with pytest.raises(AssertionError, match="422"):
+            apply(app, "何苗", "302", building=building)
 
 
 def remove(app, name, reason):

@@ -153,6 +153,19 @@ def test_confirmed_newcomer_opens_account_with_request_code(client, app, founded
     assert "3栋502" in client.get("/roll").text
 
 
+def test_removed_resident_is_pointed_out_before_their_request_is_confirmed(client, app, resident):
+    with app.app_context(), begin_write() as at:
+        entry = queries.entry_of(resident)
+        entry.removed_at = at
+        entry.removed_reason = "100% 迁出"
+    submit_request(client)
+    sign_in(client, "worker1")
+    client.confirms = False
+    page = client.post(f"/c/FT-LH/requests/{latest_request(app).token}/confirm", data={"ask-first": "1"})
+    assert "被移出名册，原因：100% 迁出" in page.text
+    assert latest_request(app).outcome is None
+
+
 def test_request_code_shows_rejection(client, app, founded):
     code = submit_request(client)
     sign_in(client, "worker1")
