@@ -82,7 +82,9 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
             replace(line, same_as=answers.get(line.label, answers.get(ALL_NAMESAKES, ""))) for line in lines
         ]
     shown = [Row(row.line, defaultdict(str, row.cells)) for row in table.rows[:FIRST]]
-    preview = build_preview(replace(table, rows=shown), get_table(place), told, faults)
+    preview = build_preview(
+        replace(table, rows=shown), get_table(place), told, [fault for fault in faults if fault.key]
+    )
     if (
         not table.layouts
     ):  # a typed list has no columns to ask about, but its answers must reach the next page

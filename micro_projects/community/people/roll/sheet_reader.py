@@ -214,7 +214,9 @@ class SheetReader:
             self._columns.address.items(), key=lambda item: ADDRESS_KEYS.index(item[1][0])
         ):
             text = self._get_text(index, position)
-            text = cell_types.compact(self._found.choices.meanings.get(key, {}).get(text, text))
+            text = cell_types.compact(self._found.choices.meanings.get(key, {}).get(text, text)).removesuffix(
+                ".0"
+            )
             if text and not reading.is_ditto(text):
                 text = "" if cell_types.says_none(text) else add_unit(text, unit)
                 has_changed = has_changed or text != above.get(position, "")

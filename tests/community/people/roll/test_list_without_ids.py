@@ -1,8 +1,10 @@
 """A council that uses no ID numbers imports its own list, and nobody is listed twice."""
 
 import re
+from io import BytesIO
 from itertools import product
 
+import openpyxl
 import pypdfium2
 import pytest
 from click.testing import CliRunner
@@ -260,3 +262,20 @@ def test_flats_that_may_be_the_same_are_shown_on_import_and_can_be_merged(app, w
     worker.submit(f"/c/{PLACE}/roll/flats", "/flats")
 
     assert list_roll(app) == ["刘芳 6栋302", "马强 6栋303", "孙丽 6栋302"]
+
+
+def test_sheets_are_read_together_and_their_rows_are_told_apart(app, worker):
+    book = openpyxl.Workbook()
+    for building, names in (("1栋", "刘芳"), ("2栋", "张明、刘芳")):
+        sheet = book.create_sheet(building)
+        sheet.append(["房号", "业主"])
+        sheet.append([101, names])
+    book.save(file := BytesIO())
+
+    page = worker.submit(IMPORT, "/import", file=(BytesIO(file.getvalue()), "list.xlsx"))
+    page = worker.submit(page, "/import", value_column="same_as", value_from="2栋!2.1", value_to="new")
+    worker.submit(
+        worker.submit(page, "/import"), "/confirm"
+    )  # reading it again keeps the sheets and the answer
+
+    assert list_roll(app) == ["刘芳 1栋101", "张明 2栋101", "刘芳 2栋101"]
