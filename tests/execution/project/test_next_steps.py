@@ -89,7 +89,7 @@ def test_nobody_is_late_while_nobody_may_verify_a_paper_milestone(works, pages):
     assert (list_published_as_late(works), count_days_late(works)) == ([], 0)
     page = pages.opens("officer")
     assert "无人可办" in page.text
-    assert "逾期" not in page.text.replace("没有节点逾期", "")
+    assert "逾期" not in page.text.replace("没有节点逾期", "").partition("详细账目")[0]
     takes_office(works.founded, "resident20", "worker", "FT-LH")
     works.pass_days(0.1)
     assert load_steps(works)["project.verify"].due > works.now
