@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
+from flask_login import current_user
 
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.portal import current_community, menu, my_page, queries
+from micro_projects.kernel.actor import Actor
+from micro_projects.portal import current_community, menu, my_page, queries, task_list
 from micro_projects.portal.blueprint import bp
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.trustees.queries import get_closing_time
-from micro_projects.web.access import allow
+from micro_projects.web.access import Limit, allow
 from micro_projects.web.context import get_actor_or_none, now
 
 
@@ -67,7 +71,22 @@ def show_me() -> str:
     actor = get_actor_or_none()
     staff_pages = menu.list_staff_pages(actor, current_community.find_current(actor))
     own = my_page.load_own_records(actor, now()) if actor else None
-    return render_template("portal/me.html", own=own, staff_pages=staff_pages)
+    tasks = _list_limited_tasks(actor, current_user.limit) if actor and current_user.limit else []
+    return render_template("portal/me.html", own=own, staff_pages=staff_pages, tasks=tasks)
+
+
+def _list_limited_tasks(actor: Actor, limit: Limit) -> list[dict[str, Any]]:
+    """Return the invitations that a phone without inbox and task list may take up. Open votes are shown anyway."""
+    return [
+        row
+        for row in task_list.list_tasks(actor, now())
+        if (line := row.get("line"))
+        and "resident" in line.step.roles
+        and line.step.name != "round.vote"
+        and not line.step.record.confidential
+        and line.step.page
+        and limit.admits(line.step.page.endpoint)
+    ]
 
 
 @bp.get("/help/residents")

@@ -65,6 +65,7 @@ BY_SLIP_OR_ROLL = {
     "people.activate",
     "people.choose_password",
     "people.join",
+    "people.apply_for_relative",
     "people.join_for_another",
     "people.withdraw_application",
     "people.register",

@@ -59,7 +59,7 @@ def _is_likely_without_password() -> bool:
     if request.method == "POST" or request.args.get("password") or referring_path().startswith("/join"):
         return False
     if current_user.is_authenticated:
-        return lacks_password() or get_phone_limit() == phone_limits.SHARED.refusal.code
+        return lacks_password() or current_user.limit in (phone_limits.SHARED, phone_limits.FORMER_ROLE)
     lost = sessions.explain_lost_sign_in()
     if lost == "role" or remembered_phone.is_shared() or not (lost or is_wechat()):
         return False

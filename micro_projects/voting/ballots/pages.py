@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any
 
@@ -189,7 +189,7 @@ def cast(round_: Round, way: ChannelContext, receipt: Receipt | None, word: str,
 
     Other clients get the page directly.
     """
-    receipt_url = receipt_store.store_receipt(way.cast, round_.code, receipt, word, at)
+    receipt_url = receipt_store.store_receipt(way.cast, round_.code, receipt, word, at, voter=way.voter)
     if by_browser():
         return build_uncached_response(redirect(receipt_url, 303))
     return render_receipt(round_, way, receipt_store.build_receipt(round_.code, receipt, word))
@@ -203,6 +203,7 @@ def redirect_to_receipt(code: str, to: str, receipt: Receipt | None, word: str, 
 
 def render_receipt(round_: Round, way: ChannelContext, ballot: StoredReceipt) -> Response:
     """Render the confirmation that a ballot was recorded, with its receipt."""
+    way = replace(way, voter=way.voter or ballot.voter)
     return build_uncached_response(_render_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
 

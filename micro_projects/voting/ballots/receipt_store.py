@@ -9,10 +9,12 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.secret_flash import LIFE, read_secret, store_secret
 
 
+@unpacks_until("seal")
 class StoredReceipt(NamedTuple):
     """The confirmation of a cast ballot. `code` is the receipt code, empty if the round gives no receipts."""
 
@@ -20,6 +22,7 @@ class StoredReceipt(NamedTuple):
     code: str = ""
     word: str = ""
     seal: str = ""
+    voter: str = ""
 
 
 def build_receipt(round_code: str, receipt: Receipt | None, word: str) -> StoredReceipt:
@@ -29,11 +32,13 @@ def build_receipt(round_code: str, receipt: Receipt | None, word: str) -> Stored
     )
 
 
-def store_receipt(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
+def store_receipt(
+    at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime, *, voter: str = ""
+) -> str:
     """Store a cast ballot's receipt and check word in the session for the page at URL `at`, replacing any earlier
-    one. Return the URL that shows them.
+    one. Return the URL that shows them. `voter` names somebody who voted by code, whom nothing else identifies then.
     """
-    return store_secret(at, build_receipt(round_code, receipt, word), now)
+    return store_secret(at, [*build_receipt(round_code, receipt, word), voter], now)
 
 
 def load_receipt(at: str, now: datetime, life: timedelta | None = LIFE) -> StoredReceipt | None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
 
-from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
@@ -17,8 +17,9 @@ from micro_projects.voting.codes import ticket as code_ticket
 from micro_projects.voting.codes import validation as code_validation
 from micro_projects.voting.codes import views as code_views
 from micro_projects.voting.codes.forms import BoothCode
-from micro_projects.voting.codes.models import BoothCheckin, BoothShift
+from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
+from micro_projects.voting.codes.queries import find_named_checkin
 from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.codes.views import CodeBallotContext
 from micro_projects.voting.rounds import pages, queries
@@ -95,25 +96,26 @@ def _load_ballot_context(token: str) -> CodeBallotContext | None:
     """
     shift = booth_queries.tablet_or_404(token)
     proof = code_ticket.current("booth", _build_start_url(shift), now())
-    checkin = db.session.get(BoothCheckin, proof.id) if proof else None
+    checkin, name = find_named_checkin(proof.id) if proof else (None, "")
     if proof is None or checkin is None or checkin.used or checkin.shift_id != shift.id:
         return None
     if not is_unchanged(proof.id):  # A stale page from the previous voter.
         return None
     record_version(proof.id)
     round_ = queries.by_id(shift.round_id)
-    return CodeBallotContext(
-        proof, round_, _build_channel_context(shift, queries.get_entry_status(round_.id, checkin.entry_id))
-    )
+    voter = _("投票人：%(name)s", name=name)
+    voter_status = queries.get_entry_status(round_.id, checkin.entry_id)
+    return CodeBallotContext(proof, round_, _build_channel_context(shift, voter_status, voter))
 
 
-def _build_channel_context(shift: BoothShift, voter_status: VoterStatus) -> ChannelContext:
+def _build_channel_context(shift: BoothShift, voter_status: VoterStatus, voter: str = "") -> ChannelContext:
     """Return the navigation URLs and base template for voting on the booth tablet."""
     return ChannelContext(
         choose=url_for("voting.tablet_step", token=shift.token),
         cast=_build_cast_url(shift),
         leave=_build_start_url(shift),
         mine=voter_status,
+        voter=voter,
         frame=FRAME,
     )
 

@@ -295,6 +295,17 @@ def find_letter_code(code: str) -> VotingCode | None:
     return None if mac is None else db.session.scalar(select(VotingCode).where(VotingCode.mac == mac))
 
 
+def find_named_checkin(checkin_id: int) -> tuple[BoothCheckin | None, str]:
+    """Return a booth check-in, if it exists, with its voter's public name."""
+    row = db.session.execute(
+        select(BoothCheckin, Person.public_name)
+        .join(RollEntry, RollEntry.id == BoothCheckin.entry_id)
+        .join(Person, Person.id == RollEntry.person_id)
+        .where(BoothCheckin.id == checkin_id)
+    ).first()
+    return (row[0], row[1]) if row else (None, "")
+
+
 def public_name_of(entry_id: int) -> str:
     """Return the public name of the person on a roll entry, or an empty string."""
     query = select(Person.public_name).join(RollEntry, RollEntry.person_id == Person.id)

@@ -10,14 +10,18 @@ import pypdfium2
 import pytest
 import sqlalchemy as sa
 
+from builders.phones import admit_phone
 from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
+from micro_projects.web.context import now
+from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
 from support.old_rows import old_rows
@@ -44,6 +48,21 @@ def logins(works: Works) -> list[str]:
     """The accounts of those drawn."""
     known = {a.person_id: a.login for a in db.session.scalars(sa.select(Account))}
     return [known[who.id] for who in works.drawn() if who.id in known]
+
+
+def test_shared_phone_finds_its_invitation_and_rates(works: Works, client: Client) -> None:
+    works.evaluating()
+    person_ids = [people_queries.account(login).person_id for login in logins(works)]
+    couple = [person_id for person_id, held in ties(person_ids, now()).items() if not held.roles][:2]
+    with begin_write():
+        for person_id in couple:
+            people_queries.entry_of(person_id).household = "9-901"
+    phone = admit_phone(client.application, *couple)
+    url = f"/projects/{works.code}/evaluate"
+    assert phone.get("/desk").refusal == "shared_phone"
+    assert f'href="{url}' in phone.get("/me").text
+    assert phone.post(url, data={"solved": "yes", "satisfaction": "5"}).status_code == 303
+    assert f'href="{url}' not in phone.get("/me").text
 
 
 def test_evaluation_answers_are_collected_by_web_phone_and_paper(works: Works, client: Client) -> None:

@@ -80,7 +80,10 @@ def test_stale_review_page_cannot_cast_with_next_voters_code(voting: VotingScena
     page = visits.presses("", first, "/cast", 200 if at_booth else 409)
     assert ("请重新输入现场码" if at_booth else "请再次输入投票码或现场码") in page.text
     assert not [entry for entry in entries if queries.get_entry_status(round_.id, entry).channel]
-    visits.presses("", reviewed(codes[0]), "/cast")
+    review = reviewed(codes[0])
+    voter = f"投票人：{voting.actor('resident01').name}"
+    assert voter in review.text
+    assert voter in visits.presses("", review, "/cast").text
     assert [bool(queries.get_entry_status(round_.id, entry).channel) for entry in entries] == [True, False]
 
 

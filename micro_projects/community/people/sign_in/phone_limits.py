@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.web.access import Limit
 
@@ -47,7 +49,7 @@ SHARED = Limit(
         "shared_phone",
         N_("本机由家人共用，不能查看或办理保密事项，也不能设置密码、更改账号。"),
         N_(
-            "请到社区服务窗口办理，或在您自己的手机上打开群里的链接、找回账号。已有密码的，也可以用密码登录，不勾选“保持登录”。"
+            "提异议、申请调解等，请到社区服务窗口办理，或在您自己的手机上打开群里的链接、找回账号。已有密码的，也可以用密码登录，不勾选“保持登录”。"
         ),
         403,
     ),
@@ -64,3 +66,13 @@ NEW_ROLE = Limit(
     _TAKING_PART,
     _ENDPOINTS,
 )
+FORMER_ROLE = replace(
+    SHARED,
+    refusal=Refusal(
+        "role_never_activated",
+        N_("您的职务未经激活就已结束。本机可以照常参与，但不能办理保密事项或更改账号。"),
+        N_("如需办理，请到社区服务窗口，或重新申请一次。"),
+        403,
+    ),
+)
+"""A former role keeps some powers, such as issuing a handover's slips, which a phone alone must never get."""

@@ -139,10 +139,12 @@ def enter_phone_session(member: phones.Member) -> SignedIn | None:
         return None
     until = int((now() + _RECHECKED_AFTER).timestamp())
     user = SignedIn(_suspend_roles(actor, actor.roles), member.epoch, None, until)
-    if actor.holdings or member.awaits_activation:
+    if actor.holdings or (member.awaits_activation and ties([actor.id], now())[actor.id].roles):
         user.limit = phone_limits.NEW_ROLE
     elif phones.load_phone().is_shared:
         user.limit = phone_limits.SHARED
+    elif member.awaits_activation:
+        user.limit = phone_limits.FORMER_ROLE
     if _PHONE_USER not in session:
         session[_PHONE_USER] = member.person_id
     if user.limit:

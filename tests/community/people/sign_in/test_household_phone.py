@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 
 import pytest
 from flask import template_rendered
@@ -140,6 +141,23 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
     assert phone.post("/account").status_code == 403
     assert find_reader(phone, "/matters/follow") is None
     assert find_reader(phone).roles == frozenset()
+
+
+@pytest.mark.essential
+def test_role_that_ends_unactivated_frees_the_phone_but_leaves_it_no_power(inside, family, clock):
+    phone = admit_phone(inside, family[0])
+    with begin_write() as at:
+        place = place_queries.community("FT-LH")
+        until_on = at.date() + timedelta(days=3)
+        actions.add_role_holding(CLOCK_ACTOR, place.id, family[0], "moderator", at.date(), until_on, at)
+    assert find_reader(phone, "/c/FT-LH/projects") is None
+    clock.forward(timedelta(days=5))
+    assert find_reader(phone, "/c/FT-LH/projects").id == family[0]
+    assert "您已担任职务" not in phone.get("/").text
+    assert phone.get("/account/password").refusal == "role_never_activated"
+    assert (
+        admit_phone(inside, family[0], cookie=read_cookie(phone)).get("/account/password").status_code == 200
+    )
 
 
 def test_new_role_holders_phone_keeps_the_five_ways_of_taking_part_and_no_other(inside):
