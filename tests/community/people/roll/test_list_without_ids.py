@@ -272,7 +272,7 @@ def test_sheets_are_read_together_and_their_rows_are_told_apart(app, worker):
         sheet.append([101, names])
     book.save(file := BytesIO())
 
-    page = worker.submit(IMPORT, "/import", file=(BytesIO(file.getvalue()), "list.xlsx"))
+    page = worker.submit(IMPORT, "/import", files={"file": ("list.xlsx", file.getvalue())})
     page = worker.submit(page, "/import", value_column="same_as", value_from="2栋!2.1", value_to="new")
     worker.submit(
         worker.submit(page, "/import"), "/confirm"
