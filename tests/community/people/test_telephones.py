@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from io import BytesIO
 
 import pytest
@@ -47,6 +48,8 @@ def import_roll(visits, phone):
     """The office's file is taken over; what the page said before."""
     file = BytesIO(f"姓名,证件号码,电话,户号\n{NAME},{NUMBER},{phone},5-505\n".encode()), "roll.csv"
     shown = visits.presses("worker1", "/c/FT-LH/roll/import", "/import", file=file)
+    if restore := re.search(r"removed:\d+", shown.html):
+        shown = visits.presses("worker1", shown, "/import", value_to=restore[0])
     visits.presses("worker1", shown, "/confirm")
     counter.refresh_session()
     return shown.text

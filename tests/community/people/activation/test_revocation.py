@@ -63,26 +63,32 @@ def at_counter(visits, founded, person, phone):
     visits.sends("worker1", f"/c/FT-LH/roll/{entry}/mend", phone=phone, grid="", why="")
 
 
-def by_file(visits, founded, person, phone):
+def by_file(visits, founded, person, phone, same_as=""):
     counter.refresh_session()
-    lines = [RollLine(2, NAME, NUMBER, phone, "3-102", None)]
+    lines = [RollLine(2, NAME, NUMBER, phone, "3-102", None, same_as=same_as)]
     importer.run_import(
         CLOCK_ACTOR, founded.place(), lines, import_actions.renew, leave=False, arrivals=lambda _: True
     )
 
 
-def back_by_file(visits, founded, person, phone):
-    counter.remove_resident(visits, person)
-    by_file(visits, founded, person, phone)
-
-
-@pytest.mark.parametrize("mend", [at_counter, by_file, back_by_file])
+@pytest.mark.parametrize("mend", [at_counter, by_file])
 def test_correcting_phone_number_revokes_code(visits, founded, mend):
     person = counter.add_resident(visits)
     code = send_code_by_sms(visits, person)
     mend(visits, founded, person, PHONE)
     assert is_code_valid(visits, code)
     mend(visits, founded, person, NEW_PHONE)
+    assert not is_code_valid(visits, code)
+
+
+def test_resident_restored_by_a_file_gets_no_earlier_code_back(visits, founded):
+    person = counter.add_resident(visits)
+    code = send_code_by_sms(visits, person)
+    counter.refresh_session()
+    entry_id = queries.entry_of(person).id
+    counter.remove_resident(visits, person)
+    by_file(visits, founded, person, PHONE, same_as=f"removed:{entry_id}")
+    assert queries.entry_of(person).id == entry_id
     assert not is_code_valid(visits, code)
 
 

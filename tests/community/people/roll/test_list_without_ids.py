@@ -274,8 +274,7 @@ def test_sheets_are_read_together_and_their_rows_are_told_apart(app, worker):
 
     page = worker.submit(IMPORT, "/import", files={"file": ("list.xlsx", file.getvalue())})
     page = worker.submit(page, "/import", value_column="same_as", value_from="2栋!2.1", value_to="new")
-    worker.submit(
-        worker.submit(page, "/import"), "/confirm"
-    )  # reading it again keeps the sheets and the answer
+    read_again = worker.submit(page, "/import", column=[])  # with no column changed
+    worker.submit(read_again, "/confirm")
 
     assert list_roll(app) == ["刘芳 1栋101", "张明 2栋101", "刘芳 2栋101"]
