@@ -228,15 +228,6 @@ def list_household_warnings(
         for household, door in alike.items()
         if door in unplaced and _are_locations_compatible(marks[household], marks[door])
     }
-    first_spellings: dict[str, str] = {}
-    for household in marks:
-        other_spelling = first_spellings.setdefault(folded(household), household)
-        if (
-            other_spelling != household
-            and other_spelling in imported_households
-            and _are_locations_compatible(marks[household], marks[other_spelling])
-        ):
-            alike[household] = other_spelling
     for other_spelling, household in pair_alike_flats(marks):
         is_imported = household in imported_households or other_spelling in imported_households
         is_new = household not in alike and alike.get(other_spelling) != household

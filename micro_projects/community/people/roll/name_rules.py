@@ -35,6 +35,8 @@ _RARER = (
 )
 """Rarer surnames. A word that begins with none of these is asked about."""
 _SURNAMES = _COMMON + _RARER
+_FREQUENT = 200
+"""How many of `_SURNAMES`, which begin with the most frequent, are seldom the start of another word."""
 _COMPOUND = (
     "欧阳|司马|上官|诸葛|司徒|东方|皇甫|尉迟|公孙|慕容|令狐|夏侯|端木|南宫|宇文|长孙|轩辕|闻人|"  # zh only
     "申屠|呼延|淳于"  # zh only
@@ -204,6 +206,11 @@ def _divide_names(word: str) -> list[tuple[str, ...]]:
                 tails = [(rest,)] if is_name(rest) else []
                 readings += [(word[:end], *tail) for tail in (*tails, *_divide_names(rest))]
     return readings
+
+
+def may_be_remark(name: str) -> bool:
+    """Return whether a name could as well be an ordinary word: two characters, the first a very rare surname."""
+    return len(name) == 2 and to_simplified(name)[0] not in _SURNAMES[:_FREQUENT]
 
 
 def may_name_somebody(remark: str) -> bool:

@@ -266,9 +266,14 @@ def _cut_place(before: str, after: str, places: Mapping[str, int]) -> tuple[str,
 
 
 def _join_sides(before: str, after: str) -> name_rules.NameCell:
-    """Return the people around a flat. A word after it is doubtful if names stand before it."""
+    """Return the people around a flat.
+
+    Remarks share the line, so a further word is doubtful if it is across the flat, or could be one and follows no 、.
+    """
     count = len(read_names(before).mentions)
     cell = read_names(f"{before},{after}")
-    if count:
-        cell.mentions[count:] = [mention.doubt() for mention in cell.mentions[count:]]
+    for position, mention in enumerate(cell.mentions[1:], 1):
+        is_listed = f"、{mention.word}" in before + after  # zh only
+        if 0 < count <= position or (name_rules.may_be_remark(mention.word) and not is_listed):
+            cell.mentions[position] = mention.doubt()
     return cell
