@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import N_
 
 MARKS = {
     "disowned": N_("开通或找回的账号，居民事后声明有事项非本人办理"),
+    "in_office": N_("凭核对号开通或找回的任职人员账号"),
     "recovered_in_vote": N_("投票期间找回的账号"),
     "other_name": N_("申请所用姓名与名册不同的居民"),
     "added": N_("新列入名册的居民"),
@@ -55,6 +56,8 @@ def list_marks(place_id: int) -> list[Mark]:
             marks.append(mark)
         elif facts["way"] == "recovered" and facts.get("during_vote"):
             marks.append(mark._replace(kind="recovered_in_vote"))
+        if facts.get("in_office"):
+            marks.append(mark._replace(kind="in_office"))
         if facts.get("other_name"):
             applied_as = db.session.get_one(JoinApplication, facts["request"]).masked_name
             marks.append(mark._replace(kind="other_name", applied_as=applied_as))

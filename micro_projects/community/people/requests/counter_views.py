@@ -163,7 +163,7 @@ def _build_return_url(place: Place, confirmed: int | None = None) -> str:
 def _describe_candidate(candidate: join_queries.Candidate) -> str:
     who = f"{candidate.name} {candidate.flat}".strip()
     if candidate.in_office:
-        return str(_("%(who)s（任职人员）：由管理员确认，本人随后设置密码", who=who))
+        return str(_("%(who)s（任职人员）：由管理员确认，申请人随后设置密码、行使其职权", who=who))
     if candidate.has_account:
         return str(_("%(who)s（已有账号）：找回账号，原有登录和密码失效", who=who))
     return str(_("%(who)s：开通账号", who=who))

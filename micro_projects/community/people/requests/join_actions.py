@@ -212,6 +212,7 @@ def _admit(
         request=application.id,
         way=application.way,
         other_name=candidate is not None and fold_name(candidate.name) != fold_name(match.name),
+        in_office=candidate is not None and candidate.in_office,
         during_vote=any(people_hookspecs.list_frozen_roll_entries.emit(person_id)),
     )
     carry_out_pending(application, wrapped, now)

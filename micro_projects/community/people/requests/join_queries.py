@@ -89,6 +89,8 @@ class Match:
     """The other flats for which the same phone has applied."""
     sender: Sender = field(default_factory=Sender)
     """What their line in a pasted chat shows."""
+    nickname_flats: Sequence[str] = ()
+    """The other flats whose lines in that chat begin with the same nickname."""
 
     @property
     def namesakes(self) -> list[Candidate]:
@@ -124,7 +126,7 @@ class Match:
     def is_undoubted(self) -> bool:
         """Whether only its sender remains to be checked."""
         is_clear = self.listed is not None and not self.set_apart
-        return is_clear and self.sender.gives_name and not self.joined_namesakes
+        return is_clear and self.sender.gives_name and not (self.joined_namesakes or self.nickname_flats)
 
     @property
     def choice(self) -> str:
@@ -453,7 +455,23 @@ def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
         repeats.sort(key=lambda row: (bool(row[1].sender.other_home), not row[1].sender.gives_name))
         found.append(repeats[0])
         faults += [(line, "repeated") for line, _match in repeats[1:]]
-    return ChatReading(found, faults, sum(line.number in outcomes for line in lines), confirmed)
+    decided_count = sum(line.number in outcomes for line in lines)
+    return ChatReading(_add_nickname_flats(found), faults, decided_count, confirmed)
+
+
+def _add_nickname_flats(
+    found: list[tuple[join_rules.ChatLine, Match]],
+) -> list[tuple[join_rules.ChatLine, Match]]:
+    flats: defaultdict[str, list[str]] = defaultdict(list)
+    for _line, match in found:
+        if match.sender.nickname and len(flats[match.sender.nickname]) < join_rules.MOST_HOUSEMATES:
+            flats[match.sender.nickname].append((match.listed or match).flat)
+
+    def list_others(match: Match) -> list[str]:
+        shared = dict.fromkeys(flats[match.sender.nickname])
+        return [flat for flat in shared if compare_flats(match.flat, flat) is FlatMatch.DIFFERENT]
+
+    return [(line, replace(match, nickname_flats=list_others(match))) for line, match in found]
 
 
 def _load_outcomes(place_id: int) -> dict[str, str | None]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from micro_projects.community.people.roll.flat_rules import FlatIndex, FlatMatch, compare_flats
 from micro_projects.kernel.chinese import to_simplified
@@ -17,6 +17,9 @@ _WRITTEN_FLAT = re.compile(f"{_PART}(?:{_JOINT}{_PART}){{0,4}}")
 _ENDS_IN_DOOR = re.compile("[^0-9][0-9]{3,4}$")
 _CHINESE_WORD = re.compile(r"[^\W\d_A-Za-z]{2,}")
 _MENTION = re.compile(r"(?<!\S)@\S+")
+_COMMON_WORDS = re.compile(
+    "业主|[住租]户|我是|本人|姓名|报名|加入|申请|接龙|单元|[栋幢座号楼室]|[0-9]"
+)  # zh only
 _LONGEST_NAME = 6
 
 
@@ -27,6 +30,8 @@ class Sender:
     gives_name: bool = True
     other_home: str = ""
     """Another listed flat that the line names, or its resident."""
+    nickname: str = field(default="", compare=False)
+    """The letters before the applicant's name, unless they only say who lives in that flat."""
 
 
 class Directory:
@@ -51,15 +56,15 @@ class Directory:
             if own_name in other:  # 张明华's line does not name 张明
                 words = words.replace(other, " ")
         letters = r"\W*".join(map(re.escape, own_name))
-        gives_name = bool(
-            re.search(f"(?<![a-z]){letters}(?![a-z])" if own_name.isascii() else letters, words.casefold())
-        )
+        words = words.casefold()
+        named = re.search(f"(?<![a-z]){letters}(?![a-z])" if own_name.isascii() else letters, words)
         strangers = (
             f"{other} {self._homes[other][0]}"
             for other in others
             if all(compare_flats(flat, home) is FlatMatch.DIFFERENT for home in self._homes[other])
         )
-        return Sender(gives_name, next(strangers, "") or next(self._find_other_flats(words, flat), ""))
+        other_home = next(strangers, "") or next(self._find_other_flats(words, flat), "")
+        return Sender(bool(named), other_home, _read_nickname(words[: named.start()], flat) if named else "")
 
     def _find_names(self, words: str) -> Iterator[str]:
         """Yield the listed names in a text, the longest at each place. Chinese has no spaces to go by."""
@@ -79,6 +84,15 @@ class Directory:
                 for listed in self._flats.find_alike(written)[:1] if len(written) > 2 else ():
                     if _ENDS_IN_DOOR.search(written) or compare_flats(written, listed) is FlatMatch.SAME:
                         yield listed
+
+
+def _read_nickname(prefix: str, flat: str) -> str:
+    """Return what tells a sender apart. Many groups ask everybody for a nickname such as ``6-302业主``."""  # zh only
+    for written in _WRITTEN_FLAT.findall(prefix.upper()):
+        if len(written) > 2 and compare_flats(written, flat) is not FlatMatch.DIFFERENT:
+            return ""
+    nickname = _COMMON_WORDS.sub("", fold_letters(prefix))
+    return nickname if len(nickname) > 1 and nickname not in _COMMON_WORDS.sub("", fold_letters(flat)) else ""
 
 
 def _fold_name(name: str) -> str:

@@ -205,8 +205,10 @@ def test_role_holder_is_confirmed_only_by_an_administrator_and_chooses_a_passwor
     browser, line = apply(app, "林二", "3栋202")
     with pytest.raises(AssertionError, match="403"):
         confirm_one(activate(app, "王工"), line)
+    assert "全部职权" in staff.get(re.search(rf"{WAITING}/[\w-]+", staff.get(WAITING).text)[0]).text
     confirm_one(staff, line)
     assert browser.submit("/join/status", password=PASSWORD).path == "/activate/done"
+    assert 'data-mark="in_office"' in activate(app, "李监").get(f"/c/{PLACE}/admissions").text
 
 
 def test_auditor_sees_who_admitted_refused_and_left_waiting(app, staff):

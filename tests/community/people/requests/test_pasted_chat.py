@@ -114,6 +114,15 @@ def test_one_phone_applying_for_several_flats_is_set_apart_even_later(app, staff
     assert "这部手机还申请过：6栋1单元101" in page.text
 
 
+def test_one_nickname_for_several_flats_is_not_ticked_but_a_common_word_is(app, staff):
+    nicknames = ["强哥", "强哥302", "6-201业主", "业主", "业主"]
+    residents = [LISTED[index] for index in (2, 3, 4, 5, 7)]
+    lines = [f"{nickname} {apply(app, *row)[1]}" for nickname, row in zip(nicknames, residents, strict=True)]
+    page = paste(staff, lines)
+    assert list_ticked(page) == ["高丽", "罗军", "梁勇"]
+    assert "同一昵称还替6栋1单元102发了核对号" in page.text
+
+
 def test_withdrawn_mistake_is_not_held_against_the_phone(app, staff):
     phone, mistaken = apply(app, "张明", "6栋201")
     phone.submit("/join/status", "/withdraw")
