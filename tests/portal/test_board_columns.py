@@ -6,6 +6,7 @@ import pytest
 from lxml import html
 from neighbourhood.problem_reports.test_urgent import Neighbourhood, order_urgent_project
 
+from builders.corrections import CorrectionForms
 from builders.objections import Objecting, latest_notice
 from builders.projects import Works
 from builders.proposals import OTHER
@@ -14,7 +15,10 @@ from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.execution.contracts import pause_actions
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
+from support import voids
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 
@@ -100,3 +104,29 @@ def test_paused_project_says_so(inside, clock, founded):
             works.as_("officer"), works.project, "连日下雨", works.today() + timedelta(9), now
         )
     assert "暂停实施" in read_columns(works)[0][3]
+
+
+@pytest.mark.parametrize("rule", ["greedy_threshold", "mes"])
+def test_loser_leaves_the_board_and_a_void_result_is_no_longer_drawn(inside, clock, founded, rule):
+    story = VotingScenario(inside, clock, founded)
+    story.open_cycle(rule=rule)
+    story.advance({"长者饭堂": 60_000, "花园长椅": 20_000})
+    story.freeze()
+    winner = story.codes[0]
+    notice = voids.adopted(story, [[winner]] * 20)
+    assert proposal_queries.by_code(story.codes[1]).state == "not_funded"
+    texts, sheets = read_columns(story)
+    assert "长者饭堂" in texts[2]
+    assert "花园长椅" not in "".join(texts)
+    assert sheets[2] == [("is-past", f"/notices/{notice.code}")]
+    voids.uphold(story, voids.object_to(story, notice, winner))
+    assert read_columns(story)[1][2] == [("is-next",)]
+
+
+def test_corrected_title_replaces_the_old_one(inside, clock, founded):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified"))
+    CorrectionForms(batch).correct("worker1", batch.review().code, "title", {"title": "长者茶画会"})
+    column = read_columns(batch)[0][0]
+    assert "长者茶画会" in column
+    assert TEA.title not in column

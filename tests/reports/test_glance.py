@@ -5,18 +5,31 @@ from datetime import timedelta
 import pytest
 from lxml import html
 from neighbourhood.problem_reports.test_urgent import Neighbourhood, order_urgent_project
+from sqlalchemy import select
 
+from builders.corrections import CorrectionForms
 from builders.ledgers import FINISHED, import_rows
 from builders.projects import Works
+from builders.simplified import Batch
 from builders.visitors import Visits
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.termination import termination_actions
+from micro_projects.extensions import db
 from micro_projects.reports.compliance import cache, rules
 from micro_projects.reports.compliance.rules import Cell, Check
 from micro_projects.reports.review import mark_rules
+from micro_projects.reports.review.glance import load_glance
+from micro_projects.reports.scope import load_scope
+from micro_projects.supervision.audits.flags.examination_queries import Entry
+from micro_projects.supervision.audits.flags.procedure.rows import ProcedureLead
+from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead
 from micro_projects.web.transactions import begin_write
+from support import voids
 from support.statements import record_statements
 from support.terms import takes_office
+from support.voting import VotingScenario
 
 
 def build_cell(note="", **results):
@@ -155,3 +168,47 @@ def test_grid_needs_no_more_queries_for_more_projects(works):
             visits.sees("auditor", "/audit")
         counts.append(len(statements))
     assert counts[0] == counts[1]
+
+
+@pytest.mark.founded
+def test_equal_shares_winner_has_its_vote_checked_and_the_loser_has_no_row(inside, clock, founded):
+    story = VotingScenario(inside, clock, founded)
+    story.open_cycle(rule="mes")
+    story.advance({"长者饭堂": 60_000, "花园长椅": 20_000})
+    story.freeze()
+    winner = story.codes[0]
+    story.to(voids.adopted(story, [[winner]] * 20).gate_unconfirmed_at)
+    voids.approve(story, winner)
+    page = read_page(story)
+    assert page.xpath("//*[@id='glance']//tbody/tr/th/a/text()") == ["长者饭堂"]
+    assert read_marks(page)[0][4] in ("done", "doubt")
+    assert read_strip(story, winner)[4:] == ["past", "past", "now"]
+
+
+@pytest.mark.founded
+def test_meeting_lead_marks_the_step_decided_there_and_a_corrected_title_shows(inside, clock, founded):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified"))
+    proposal = batch.review()
+    code = proposal.code
+    CorrectionForms(batch).correct("worker1", code, "title", {"title": "长者茶画会"})
+    batch.close_window()
+    batch.clear_notice(proposal, "D1")
+    batch.meet_conditions(proposal)
+    for kind in ("D2", "D3"):
+        batch.carry_all()
+        batch.clear_notice(proposal, kind)
+    batch.approve(proposal)
+
+    def list_doubts(meeting):
+        entry = Entry(ProcedureLead("meeting.short", [code], record=meeting), "", [])
+        lead = QueuedLead(CHECKS["doubtful_meeting"], entry, {code: None})
+        with inside.test_request_context():
+            (line,) = load_glance(load_scope("QH", 2026), [lead], clock.now()).lines
+        assert (line.row.title, line.lead_count) == ("长者茶画会", 1)
+        return [step for step, mark in enumerate(line.marks) if mark == "doubt"]
+
+    meetings = [
+        meeting.code for meeting in db.session.scalars(select(CouncilSession).order_by(CouncilSession.id))
+    ]
+    assert [list_doubts(meeting) for meeting in (*meetings, "FT-LH-2026-S99")] == [[2], [4], []]
