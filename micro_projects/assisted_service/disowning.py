@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from micro_projects.assisted_service.intents import try_action
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -52,9 +52,20 @@ class OwnAction(NamedTuple):
     is_disowned: bool
 
 
+def _find_handover(person_id: int) -> datetime | None:
+    """Return when an account last left an admitted phone: by a recovery, or by the slip that a role then called for."""
+    admitted_at = select(func.max(AuditEntry.at)).filter_by(on_behalf_of=person_id, act="people.admit")
+    activated_at = db.session.scalar(
+        select(func.min(AuditEntry.at))
+        .filter_by(on_behalf_of=person_id, act="people.activate")
+        .where(AuditEntry.at >= admitted_at.correlate(None).scalar_subquery())
+    )
+    return activated_at or find_last_recovery(person_id)
+
+
 def list_own_actions(person_id: int) -> Sequence[OwnAction]:
     """Return the newest things done with an account before its last recovery; nothing if it was never recovered."""
-    recovered_at = find_last_recovery(person_id)
+    recovered_at = _find_handover(person_id)
     if recovered_at is None:
         return []
     own = AuditEntry.person_id == person_id
@@ -91,7 +102,7 @@ def list_own_ballots(person_id: int, own_actions: Sequence[OwnAction], now: date
     rolls = people_hookspecs.list_frozen_roll_entries.emit(person_id)
     codes = [code for entries in rolls for code, (*_, has_voted) in entries.items() if has_voted]
     codes += [row.subject.code for row in own_actions if row.entry.act == "ballot.cast"]
-    recovered_at = find_last_recovery(person_id) or now
+    recovered_at = _find_handover(person_id) or now
     later_casts = select(AuditEntry.about_id).where(
         AuditEntry.person_id == person_id, AuditEntry.act == "ballot.cast", AuditEntry.at >= recovered_at
     )

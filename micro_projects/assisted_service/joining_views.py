@@ -24,6 +24,11 @@ from micro_projects.web.security import referring_path, same_site
 _NOT_CONFIDENTIAL = ("proposal.", "deliberation.", "ballot.")
 
 
+@bp.app_template_global("has_actions_to_review")
+def _has_actions_to_review() -> bool:
+    return bool(disowning.list_own_actions(get_actor().id))
+
+
 @bp.before_app_request
 def _offer_proposing_by_link() -> Response | None:
     """Send a visitor who taps Propose to the joining form, which takes the proposal too."""

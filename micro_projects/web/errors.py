@@ -37,7 +37,7 @@ from micro_projects.web.transactions import ACTED
 NOT_FOUND = Refusal("not_found", N_("页面不存在或未对外公开。"), N_("请检查网址，或返回首页重新搜索。"), 404)
 EXPIRED_FORM = Refusal(
     "expired_form",
-    N_("表单因打开时间过长已失效，您填写的内容尚未提交。"),
+    N_("表单因换人、退出登录或打开时间过长已失效，您填写的内容尚未提交。"),
     N_("请点击下方的按钮重新打开页面，再提交一次。不要用浏览器的返回键，否则表单仍然失效。"),
     400,
 )

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 
 import pytest
 
 from builders.phones import admit_phone
+from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people.activation.actions import generate_codes, put_in_force
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.voting.rounds.queries import get_voter_status
 from micro_projects.web.transactions import begin_write
@@ -77,3 +80,34 @@ def test_new_role_holders_phone_still_votes(app, voting: VotingScenario) -> None
         )
     phone.post(f"/rounds/{voting.round.code}/ballot", data={"choices": voting.codes[0]})
     assert get_voter_status(voting.round.id, volunteer).channel == "web"
+
+
+def test_proposal_page_names_the_user_and_switches_in_place(app, voting: VotingScenario) -> None:
+    husband, wife = (queries.account(login).person_id for login in ("resident01", "resident02"))
+    url = f"/proposals/{voting.codes[0]}"
+    page = admit_phone(app, husband, wife).get(url).text
+    assert f"换成{queries.secret(husband, 'name')}" in page
+    assert f'name="next" value="{url}"' in page
+
+
+def test_slip_for_a_role_shows_what_an_admitted_phone_did_before(app, voting: VotingScenario) -> None:
+    victim = queries.account("resident09").person_id
+    place_id = voting.round.place_id
+    impostor = admit_phone(app, victim)
+    with begin_write() as at:
+        write_audit_entry(
+            voting.actor("worker1"), "people.admit", None, at, on_behalf_of=victim, place=place_id
+        )
+    impostor.post(f"/rounds/{voting.round.code}/ballot", data={"choices": voting.codes[0]})
+    voting.clock.forward(timedelta(minutes=5))
+    codes = generate_codes([victim])
+    with begin_write() as at:
+        actions.add_role_holding(CLOCK_ACTOR, place_id, victim, "supervisor", at.date(), None, at)
+        put_in_force(CLOCK_ACTOR, place_id, codes, at)
+    phone = app.test_client()
+    phone.post("/activate", data={"code": codes[victim]})
+    done = phone.post(
+        "/activate/password", data={"password": "门口有三棵很高的老榕树呀"}, follow_redirects=True
+    )
+    assert 'href="/account/review"' in done.text
+    assert 'name="entry"' in phone.get("/account/review").text

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from flask import request
-from sqlalchemy import delete, select
+from sqlalchemy import delete, select, update
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, RollEntry
@@ -23,6 +23,7 @@ from micro_projects.web import remembered_phone
 from micro_projects.web.context import now
 
 _LOADED = "micro_projects.phone"
+_NO_EPOCH = -1
 _RENEWED_AFTER = timedelta(days=1)
 
 
@@ -188,6 +189,11 @@ def renew_cookie() -> None:
     cookie = remembered_phone.read_tokens()
     if cookie and now() - cookie.renewed_at >= _RENEWED_AFTER:
         remembered_phone.store_tokens(cookie.tokens, now())
+
+
+def end_tokens(person_id: int) -> None:
+    """End a person's sign-ins on every phone, but not their sessions, in the caller's transaction."""
+    db.session.execute(update(PhoneSignIn).filter_by(person_id=person_id).values(epoch=_NO_EPOCH))
 
 
 def delete_sign_ins(person_id: int) -> None:

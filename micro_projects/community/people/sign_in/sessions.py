@@ -23,6 +23,9 @@ from micro_projects.web.transactions import begin_write
 
 POLICY_DUE = "policy_due"
 """Session key that makes pages ask the user to read and accept the privacy notice and terms."""
+BORROWED_UNTIL = "borrowed_until"
+"""Session key for the Unix time at which a password session on a phone that remembers other people ends."""
+BORROWED_FOR = timedelta(hours=1)
 _PHONE_USER = "phone_user"
 """Session key for the id of the remembered person whose forms and receipt the session holds."""
 _RECHECKED_AFTER = timedelta(hours=1)
@@ -80,6 +83,8 @@ def load(session_id: str) -> SignedIn | None:
     person_id, epoch, two_steps, until = _split_id(session_id)
     if parse_integer(person_id) is None or parse_integer(epoch) is None or _has_expired(until):
         return None
+    if has_request_context() and _has_expired(str(session.get(BORROWED_UNTIL, ""))):
+        return None
     at = now()
     is_post = has_request_context() and request.method == "POST"
     actor = queries.signed_in(int(person_id), int(epoch), at, alone=is_post)
@@ -115,7 +120,7 @@ def resume_remembered() -> SignedIn | None:
     if member is None:
         return None
     owner = _split_id(str(session.get("_user_id") or session.get(_PHONE_USER, member.person_id)))[0]
-    if owner != str(member.person_id):  # another person's session has ended here
+    if owner != str(member.person_id) or BORROWED_UNTIL in session:  # another session has ended here
         if request.method == "POST":
             return None
         session.clear()
@@ -214,10 +219,10 @@ def read_unverified_user_id() -> tuple[int, int] | None:
     """Return the session cookie's unverified (person id, session version), for fast paths that verify them in their
     own transaction.
 
-    Returns None for anonymous users and for sessions with two steps or an idle timeout, whose validity depends on
-    their roles.
+    Returns None for anonymous users and for sessions with two steps, an idle timeout or a borrowed phone, whose
+    validity depends on more.
     """
-    if staff_limits.ACTIVE_AT in session:
+    if staff_limits.ACTIVE_AT in session or BORROWED_UNTIL in session:
         return None
     person_id, epoch, two_steps, until = _split_id(str(session.get("_user_id", "")))
     if parse_integer(person_id) is None or parse_integer(epoch) is None or two_steps or _has_expired(until):

@@ -23,8 +23,14 @@ from micro_projects.community.people.sign_in import (
     two_step_actions,
     two_step_rules,
 )
+from micro_projects.community.people.sign_in.sessions import (
+    BORROWED_FOR,
+    BORROWED_UNTIL,
+    SignedIn,
+    enter_phone_session,
+    enter_session,
+)
 from micro_projects.community.people.sign_in.sessions import POLICY_DUE as POLICY_DUE
-from micro_projects.community.people.sign_in.sessions import SignedIn, enter_phone_session, enter_session
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hostnames import readable
@@ -123,6 +129,7 @@ def start_session(
         assert actor is not None
         require(account.epoch == epoch, WRONG_SIGN_IN)
         tokens, is_remembered = _settle_phone(actor, account, is_confirmed=remember_from is not None)
+        has_others = bool(phones.list_staying(actor.id, by_password=True))
         actions.record_sign_in(actor, at)
         is_policy_due = people_hookspecs.settle_policy(
             actor, _get_shown_policy() if shown_policy is None else shown_policy, at
@@ -138,6 +145,8 @@ def start_session(
         signed_in = SignedIn(actor, epoch, two_steps)
         enter_session(signed_in)
         staff_limits.note_activity(actor)
+        if has_others:  # WeChat keeps a session for days, and the others pick the phone up
+            session[BORROWED_UNTIL] = int((at + BORROWED_FOR).timestamp())
     notes = get_security_notes()
     notes.account = account.person_id
     notes.signed_in = True
@@ -158,7 +167,10 @@ def _settle_phone(actor: Actor, account: Account, *, is_confirmed: bool) -> tupl
         require(fits, resident_rules.NO_ROOM)
         require(not is_counter or (account.password_hash and not actor.holdings), resident_rules.HOLDS_ROLE)
     elif actor.holdings:
-        phones.delete_sign_ins(actor.id)  # the password activates the role
+        last = phones.load_phone().last
+        phones.end_tokens(actor.id)  # the password activates the role
+        if not staying and last and last.person_id == actor.id:
+            return [last.token], False  # the dead token lets this phone say why it needs the password
     is_wanted = is_confirmed or (_asks_to_be_remembered() and not actor.holdings)
     if is_wanted and fits and not is_counter:
         tokens = phones.keep_only(staying)

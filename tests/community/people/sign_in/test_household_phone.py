@@ -239,6 +239,18 @@ def test_password_sign_in_leaves_the_household_on_its_phone(inside, family, logi
     assert is_shared(phone)
 
 
+@pytest.mark.essential
+def test_office_does_not_stay_open_on_a_households_phone(inside, family, clock):
+    phone = admit_phone(inside, *family[:2])
+    assert "一小时后自动退出" in phone.get("/sign-in").text
+    sign_in(phone, "worker1")
+    copy = open_with_cookie(inside, read_cookie(phone, "login"), "login")
+    assert find_reader(copy).roles == {"worker"}
+    clock.forward(timedelta(hours=1))
+    assert find_user(copy) is None
+    assert find_user(phone) == family[1]
+
+
 def test_housemate_with_a_password_joins_and_cannot_unshare_by_signing_in(inside, family):
     phone = admit_phone(inside, family[0])
     sign_in(phone, "resident03")

@@ -163,8 +163,10 @@ def test_remembered_phone_gains_a_role_only_by_the_password_which_ends_other_pho
     assert client.get("/desk").refusal == "role_not_activated"
     sign_in(client)
     assert client.get("/desk").status_code == 200
-    assert not is_signed_in(other_phone)
-    assert "登录已结束" in other_phone.get("/sign-in").text
+    close_browser(client)
+    for phone in (client, other_phone):
+        assert not is_signed_in(phone)
+        assert "本机不再保持登录" in phone.get("/sign-in").text
 
 
 def test_recovery_ends_earlier_sign_ins_and_the_password(inside, client, resident_id):
