@@ -36,7 +36,7 @@ _DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
 _REGION = re.compile(
     r"^(?:\w{2,7}?(?:省|自治区))?\w{2,6}?市(?:\w{1,5}?[区县])?(?:\w{2,5}?(?:街道|镇))?(?=\D)"  # zh only
 )
-_OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|-.*-")  # zh only
+_OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|-.*-\d{3}")  # zh only
 _FIGURE = re.compile("[0-9A-Za-z一二两三四五六七八九十]+")  # zh only
 
 
@@ -111,7 +111,9 @@ def compose_flats(homes: Sequence[tuple[Address, str]]) -> list[tuple[Address, s
     is_floor_in_door = all(
         door[:-2].lstrip("0") == floor for floor, door in floors if floor and re.fullmatch(r"\d{3,4}", door)
     )
-    doors_restart = len({floor for floor, door in floors if door in ("1", "01")}) > 1
+    doors_restart = (
+        len({floor for floor, door in floors if door.rstrip("室号") in ("1", "01")}) > 1
+    )  # zh only
     # Below a building, 1-101 repeats the building only if no door there begins with another number.
     has_units = any(
         (unit := _read_unit(address, door))
@@ -120,9 +122,11 @@ def compose_flats(homes: Sequence[tuple[Address, str]]) -> list[tuple[Address, s
     )
     composed = []
     for (address, _door), (floor, door) in zip(homes, floors, strict=True):
-        if has_units and (unit := _read_unit(address, door)):
+        unit = _read_unit(address, door) if has_units else ""
+        if unit and re.fullmatch(r"\d+-\d{3,4}\D?", door):
             address = replace(address, staircase=unit)
             door = door.partition("-")[2]
+            unit = ""
         if floor.isdigit() and re.fullmatch(r"\d\d?[室号]?" if doors_restart else r"0\d", door):  # zh only
             door = floor + door.rstrip("室号").zfill(2)  # zh only
         elif floor and not _OWN_BUILDING.search(door) and not re.search("[-层楼元]", door):  # zh only
@@ -131,7 +135,10 @@ def compose_flats(homes: Sequence[tuple[Address, str]]) -> list[tuple[Address, s
             )  # zh only
             door = door if is_redundant else add_unit(address.floor, "层") + door  # zh only
         address = replace(address, place="", area=(address.place if has_places else "") + address.area)
-        composed.append((address, door, _compose_flat(address, door)))
+        flat = (
+            address.area + add_unit(address.building, "栋") + door if unit else _compose_flat(address, door)
+        )  # zh only
+        composed.append((address, door, flat))
     return composed
 
 
@@ -140,9 +147,11 @@ def _read_floor(floor: str) -> str:
 
 
 def _read_unit(address: Address, door: str) -> str:
-    """Return what may be the staircase in a door such as ``2-301``, if the address has a building but none."""
+    """Return the first number of a door such as ``2-301`` or ``3-01``, below a building without a staircase."""
     found = (
-        re.fullmatch(r"(\d{1,2})-\d{3,4}\D?", door) if address.building and not address.staircase else None
+        re.fullmatch(r"(\d{1,2})-(?:\d{3,4}|\d\d?(?:-\d\d?)?)\D?", door)
+        if address.building and not address.staircase
+        else None
     )
     return found[1] if found else ""
 

@@ -11,12 +11,13 @@ from datetime import datetime
 from micro_projects import tables
 from micro_projects.community.people.roll import rules, sheet_reader, table_list, typed_list
 from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME, WITHOUT_IDS
-from micro_projects.community.people.roll.list_reader import ANSWERS, ParsedList, Question
+from micro_projects.community.people.roll.list_reader import ANSWERS, ParsedList, Question, join_items
 from micro_projects.community.people.roll.rules import DoubtfulRow, RollLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.name_matching import shorten_grid
 from micro_projects.kernel.pii import RESIDENT_ID
+from micro_projects.kernel.refusal import N_
 from micro_projects.tables.cell_types import compact
 from micro_projects.tables.delimited import MARKS
 from micro_projects.tables.reading import REPLACED
@@ -31,6 +32,7 @@ SAME_AS = ANSWERS
 BESIDE = sheet_reader.BESIDE
 ALL_NAMESAKES = "namesakes"
 """The key of the answer for every namesake who has none of their own."""
+_CHILDREN = N_("按年龄或证件号码未满 18 周岁的有：%(items)s")
 _LIST_NUMBER = re.compile(r"^[^\S\n]*(?:[0-9]{1,4}[.．、)）](?![0-9])[^\S\n]*)?", re.MULTILINE)  # zh only
 _GAP_IN_FLAT = re.compile(r"([0-9A-Z](?:号楼|[栋幢座]|单元))[^\S\n]+(?=[0-9]{1,4}(?![0-9]))")  # zh only
 
@@ -65,8 +67,11 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
     today = now.astimezone(ZONE).date()
-    children = [row.line for row in table.rows if rules.is_child(row, today)]
+    children = [row for row in table.rows if rules.is_child(row, today)]
     table = replace(table, rows=[row for row in table.rows if not rules.is_child(row, today)])
+    if children and not place.needs_id_number:
+        items = join_items([f"{row.cells['household']} {row.cells['name']}" for row in children])
+        table = replace(table, notes=[*table.notes, tables.Note(_CHILDREN, {"items": items})])
     lines, row_faults = rules.read(table.rows, grids, today)
     names = [grid.name for grid in community_grids]
     faults = [
@@ -89,7 +94,9 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
         not table.layouts
     ):  # a typed list has no columns to ask about, but its answers must reach the next page
         preview = replace(preview, asked=ColumnQuestions([], [], choices, [], []))
-    return ParsedRoll(lines, faults, children, preview, table.questions, [*table.doubtful, *doubtful])
+    return ParsedRoll(
+        lines, faults, [row.line for row in children], preview, table.questions, [*table.doubtful, *doubtful]
+    )
 
 
 def read_list(data: bytes, told: Mapping[str, str] | None) -> ParsedList:

@@ -112,10 +112,16 @@ def split_flat(flat: str) -> FlatParts:
     return FlatParts(flat[:start].rstrip(" -"), flat[start:])
 
 
+def begins_with(flat: str, building: str) -> bool:
+    """Return whether a flat repeats a building. Its floor or staircase may have the same number, and does not."""
+    prefix = folded(building)
+    separator = "-" if _PARTS.fullmatch(prefix[-1:]) else ""
+    return prefix not in ("", folded(flat)) and folded(flat).startswith(prefix + separator)
+
+
 def join_flat(building: str, door: str) -> str:
     """Return the flat with this door in this building. A door that already names the building is kept."""
-    prefix = folded(building).removesuffix("单元")  # zh only
-    if not prefix or re.match(re.escape(prefix) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).*[0-9]{3}", folded(door)):
+    if not building or (begins_with(door, building) and re.search("[0-9]{3}", door)):
         return door
     return f"{building}-{door}" if _PARTS.fullmatch(building[-1].upper()) else building + door
 

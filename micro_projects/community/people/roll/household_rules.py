@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from micro_projects.community.people.roll.blind_index_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
-from micro_projects.community.people.roll.flat_rules import folded, pair_alike_flats, split_flat
+from micro_projects.community.people.roll.flat_rules import begins_with, folded, pair_alike_flats, split_flat
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -96,8 +96,7 @@ def prefix_door_number(door: str, home: Sequence[str]) -> str:
         for part, suffix in zip(home, _PART_SUFFIXES, strict=False)
     ]
     for index in range(len(parts)):  # skip the parts that the door number already includes
-        prefix = folded("".join(parts[index:]))
-        if prefix and re.match(re.escape(prefix) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).", folded(door)):
+        if begins_with(door, "".join(parts[index:])):
             return "".join(parts[:index]) + door
     return "".join(parts) + door
 

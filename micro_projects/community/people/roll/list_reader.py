@@ -35,11 +35,13 @@ _FIRST_FLAT = N_("以下%(count)d处写有多个房号，只按第一个列入�
 _SCATTERED = N_(
     "以下%(count)d个房号在不相邻的行重复出现，已按同一户计；如分属不同楼栋，请补充楼栋：%(items)s"
 )
+_NO_HOME = N_("以下%(count)d处是车位或储藏室，不列入：%(items)s")
 _WHO = N_("%(flat)s的“%(typed)s”是谁？")
 _WHO_IS_ABSENT = N_("%(flat)s标有“%(typed)s”，应列入谁？")
 _ONE_PERSON = N_("一位居民：%(names)s")
 _PEOPLE = N_("%(count)d位居民：%(names)s")
 _NOBODY = N_("不列入")
+_PARKING = re.compile("车[位库棚]|储[藏物]|杂物间|柴火?[间房]")  # zh only
 _SEVERAL_FLATS = re.compile(r"(.*?\d{3}\D?)[、,/;和及&+]+\S*\d{3}\D?")  # zh only
 
 
@@ -155,9 +157,9 @@ class ListReader:
                 for person in self._read_residents(household, flat)
             ]
         notes = [
-            Note(message, {"count": len(items), "items": _join_items(items)})
-            for message in (_SCATTERED, _VACANT, _ABSENT, _SHARED, _FIRST_FLAT, _UNUSED, _REMARKS)
-            if (items := self._listed[message])
+            Note(message, {"count": len(items), "items": join_items(items)})
+            for message in (_SCATTERED, _VACANT, _NO_HOME, _ABSENT, _SHARED, _FIRST_FLAT, _UNUSED, _REMARKS)
+            if (items := [*dict.fromkeys(self._listed[message])])
         ]
         questions = [
             question
@@ -171,11 +173,16 @@ class ListReader:
     def _pick_door(self, household: Household) -> str:
         if not (several := _SEVERAL_FLATS.fullmatch(household.door)):
             return household.door
-        self._listed[_FIRST_FLAT].append(household.door)
+        names = (mention.word for people in household.people for mention in people.cell.mentions)
+        self._listed[_FIRST_FLAT].append(" ".join([household.door, *names]))
         return several[1].rstrip("、,/;和及&+")  # zh only
 
     def _read_residents(self, household: Household, flat: str) -> list[dict[str, str]]:
         """Return the values of each resident of a row, by column key."""
+        has_id_number = any(people.details.get("national_id") for people in household.people)
+        if _PARKING.search(flat) and not has_id_number:
+            self._listed[_NO_HOME].append(flat)
+            return []
         residents: dict[str, dict[str, str]] = {}
         remarks = [remark for people in household.people for remark in people.cell.remarks]
         fault_count = len(self._faults)
@@ -267,7 +274,8 @@ def _describe(names: Sequence[str]) -> Note:
     return Note(_PEOPLE if len(names) > 1 else _ONE_PERSON, facts) if names else Note(_NOBODY)
 
 
-def _join_items(items: Sequence[str]) -> str:
+def join_items(items: Sequence[str]) -> str:
+    """Return the first of the items that a note lists, as one text."""
     return "；".join(item[:60] for item in items[:_MOST_LISTED]) + (
         "…" if items[_MOST_LISTED:] else ""
     )  # zh only

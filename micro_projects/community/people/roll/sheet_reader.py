@@ -52,6 +52,7 @@ _TELLS_APART = N_("房号相同的行，“%(heading)s”列却不同（如%(fla
 _APART_ANSWERS = {NO: Note(N_("不是，该列是地址的一部分")), YES: Note(N_("是同一户，不读取该列"))}
 _DOOR_HEADING = re.compile("^@|门牌|房间|室|(?<!楼栋)房号")  # zh only
 _LEADER = re.compile("(?:楼栋?|单元|组)长|管家")  # zh only
+_BORN = re.compile(r"[\d*]{6}((?:19|20)\d\d(?:[01]\d[0-3]\d)?)[\d*]{3}")
 _HEAD = re.compile("户主|业主|本人|产权人")  # zh only
 _NAMES = replace(
     ROLL.by_key["name"],
@@ -363,6 +364,8 @@ class SheetReader:
                     self._get_cell(index, position), cell_format
                 )
             except CellError:
+                if key == "national_id" and (born := _BORN.match(text)):  # even a faulty number shows a child
+                    people.details.setdefault("age", born[1])
                 mixed = read_names(text) if key == "phone" else NameCell()
                 people.cell.phones += mixed.phones
                 if not mixed.phones:  # a name there was pushed out of its own column

@@ -22,9 +22,9 @@ from micro_projects.tables.rows import Fault
 _WHICH_SHEETS = N_("工作表“%(sheets)s”的名称未写明楼栋，应如何读取？")
 _PREFIX = "prefix"
 _SHEET_ANSWERS = {
-    YES: Note(N_("都读取，房号相同的是同一户")),
-    _PREFIX: Note(N_("都读取，在房号前加上工作表名")),
-    NO: Note(N_("都不读取")),
+    YES: Note(N_("读取，房号相同的是同一户")),
+    _PREFIX: Note(N_("读取，在房号前加上工作表名")),
+    NO: Note(N_("不读取上述工作表")),
 }
 _ONLY_SHEET = N_("只读取“%(sheet)s”")
 
@@ -115,7 +115,7 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
     trial = ListReader(choices)
     is_grid = _read_without_columns(trial, part, "")
     listed = trial.finish({})
-    has_headings = len(found.places) - len(found.guessed) > 1
+    has_headings = len(found.places) > len(found.guessed)
     is_list = len(listed.rows) > len(listed.faults) or any(
         YES in question.options for question in listed.questions
     )

@@ -118,6 +118,10 @@ def test_door_that_names_its_building_is_not_prefixed_again():
     assert [join_flat("6栋", door) for door in ("6-302", "602", "6-2")] == ["6-302", "6栋602", "6栋6-2"]
 
 
+def test_staircase_with_the_number_of_its_building_does_not_replace_it():
+    assert [join_flat("3栋", "3单元101"), join_flat("3栋2单元", "3-2-101")] == ["3栋3单元101", "3-2-101"]
+
+
 def test_stray_spelling_is_paired_but_regular_buildings_are_not():
     regular = [f"{building}{door}" for building in ("1-1-", "11-", "6栋") for door in range(301, 306)]
 
