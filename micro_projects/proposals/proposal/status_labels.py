@@ -114,7 +114,7 @@ ANSWERS_NOW = {
     "submitted": N_("正在征集附议：已有%(seconds)d人，需要%(needed)d人，%(until)s截止。"),
     "seconded": N_("附议人数已达标，街道将在%(until)s前完成初审。"),
     "not_seconded": N_("附议人数不足，未进入本批次初审。"),
-    "screened_in": N_("本批提案公示期满后，将进入商议。"),
+    "screened_in": N_("您现在就可以评论。本批提案公示期满后，正式进入商议。"),
     "screened_out": N_("初审未通过，理由如下。"),
     "deliberating": N_("正在商议，欢迎评论、提问。商议结束后，由居民议事会决定是否交付表决。"),
     "merged": N_("已并入另一件提案，请查看合并后的提案。"),

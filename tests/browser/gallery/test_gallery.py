@@ -201,3 +201,17 @@ def test_the_style_sheet_is_light_and_nothing_is_inline() -> None:
         for template in (ROOT / "templates" / folder).glob("*.html"):
             text = template.read_text("utf-8")
             assert not re.search(r'\sstyle=|\son\w+="|<style', text), template.name
+
+
+@pytest.mark.browser
+def test_the_cycle_and_cards_print_without_colour(browser: Any, site: str) -> None:
+    page = browser.new_page()
+    page.goto(f"{site}/home-zh.html")
+    list_coloured = """() => [...document.querySelectorAll(":is(.cycle, .briefs, .cards, .tiles) *")]
+    .flatMap((one) => [getComputedStyle(one).color, getComputedStyle(one).backgroundColor])
+    .filter((colour) => { const rgb = colour.match(/\\d+/g).slice(0, 3);
+    return Math.max(...rgb) - Math.min(...rgb) > 8 })"""
+    assert page.evaluate(list_coloured)
+    page.emulate_media(media="print")
+    assert page.evaluate(list_coloured) == []
+    page.close()

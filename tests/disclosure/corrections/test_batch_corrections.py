@@ -31,6 +31,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.reports.dossier.printing import correct_minutes
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle, read_cycle_links
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -194,6 +195,9 @@ def test_price_corrected_after_d2_returns_the_proposal_to_deliberation(batch, fo
     forms.correct("officer", proposal.code, "price", {"price": "600"})
     forms.confirm("finance", proposal.code)
     assert (proposal.state, opinion_queries.price(proposal.id)) == ("deliberating", Money.yuan(600))
+    page = forms.read(f"/proposals/{proposal.code}").html
+    assert read_cycle(page) == "past past now next next next next"
+    assert list(read_cycle_links(page)) == ["提案清单"], "its old shortlist no longer counts"
     forms.assert_sound(tmp_path)
 
 
@@ -297,6 +301,7 @@ def test_fallen_vote_holds_an_approved_project_until_the_council_decides(batch, 
     with pytest.raises(Stuck, match="重新表决前"):
         forms.sign_in("officer").submit(f"/projects/{project.code}/procure")
     assert parties.holds(project)
+    assert read_cycle(forms.read(f"/projects/{project.code}").html).endswith("held")
     if not carried:
         council.convene()
         council.open(14)
@@ -339,6 +344,10 @@ def test_hidden_proposal_is_described_by_two_people_before_money_is_spent(batch,
     batch.approve(proposal)
     project = project_queries.project(code)
     assert parties.holds(project)
+    for url in ("/", "/c/FT-LH/2026", f"/projects/{code}", f"/notices/{latest_notice(proposal, 'D3').code}"):
+        page = forms.read(url).html
+        assert read_cycle(page).startswith("past " * 5), url
+        assert TEA.title not in page, url
     with pytest.raises(Stuck, match="补写公开说明前"):
         forms.sign_in("officer").submit(f"/projects/{code}/procure", text="办一场活动")
     assert f"/corrections/{code}/description/1" in forms.read("/desk", "worker1").html

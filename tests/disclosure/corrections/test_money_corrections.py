@@ -70,6 +70,7 @@ def test_corrected_contract_agrees_in_ledger_pages_and_open_data(works, tmp_path
     assert funds_queries.balance(project.cycle_id, "variation_reserve") == reserve
     assert project_queries.milestone(project.id, 2).amount == works.parts()[1].amount + Money.yuan(800)
     assert "查看更正记录" in forms.open("", "/plan").text
+    assert "<dt>已签约资金</dt><dd>¥15,900</dd>" in forms.read(f"/projects/{works.code}").html
     title = project.title + "呀"
     forms.correct("worker1", works.code, "title", {"title": title})
     table = forms.download("/open-data/FT-LH/2026/projects.csv")

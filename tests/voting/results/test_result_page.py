@@ -71,6 +71,8 @@ def test_result_page_shows_the_ranking_and_where_the_money_ran_short(
     assert "资金到此不足，仅剩400.00 PLN" in well
     assert re.findall(r'<rect class="bar-(\w+)"', well) == ["track", "unfunded"]
     assert f'href="/rounds/{code}/result/2"' in well
+    assert "累计 600.00 PLN" in page
+    assert 'x1="80.00%"' in page, "the budget is a line across the spending"
     reason = text(client.get(f"/rounds/{code}/result/2"))
     assert (
         "<p>未入选：得 5 票，排第 2 位；费用 500.00 PLN，轮到该项目时仅剩 400.00 PLN，尚差 100.00 PLN。"
