@@ -163,6 +163,13 @@ class ChatReading(NamedTuple):
     decided: int
     """How many lines concern applications that are decided already."""
     confirmed: Sequence[join_rules.ChatLine] = ()
+    absent: Sequence[Match] = ()
+    """The waiting applications whose numbers it lacks."""
+
+    def find_named(self, line: join_rules.ChatLine) -> list[Match]:
+        """Return the `absent` applicants whom a line names: they may have mistyped or left out their number."""
+        text = fold_name(line.text)
+        return [match for match in self.absent if fold_name(match.name) in text][: join_rules.MOST_HOUSEMATES]
 
 
 def joins_by_link(place: Place | int) -> bool:
@@ -456,7 +463,10 @@ def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
         found.append(repeats[0])
         faults += [(line, "repeated") for line, _match in repeats[1:]]
     decided_count = sum(line.number in outcomes for line in lines)
-    return ChatReading(_add_nickname_flats(found), faults, decided_count, confirmed)
+    absent = [
+        match for matches in by_number.values() for match in matches if match.application.id not in readings
+    ]
+    return ChatReading(_add_nickname_flats(found), faults, decided_count, confirmed, absent)
 
 
 def _add_nickname_flats(

@@ -123,6 +123,15 @@ def test_one_nickname_for_several_flats_is_not_ticked_but_a_common_word_is(app, 
     assert "同一昵称还替6栋1单元102发了核对号" in page.text
 
 
+def test_line_with_a_wrong_or_missing_number_leads_to_the_application(app, staff):
+    numbers = [apply(app, *resident)[1][-6:] for resident in (LISTED[2], LISTED[4])]
+    page = paste(staff, ["发起人", "张明 6栋101 核对号 000000", "高丽 6栋201"])
+    assert "对不上 2 处" in page.text
+    assert all(f"{name}（{flat}）有申请在等待" in page.text for name, flat in (LISTED[2], LISTED[4]))
+    assert not any(number in page.text for number in numbers)
+    assert page.form("/confirm") is None
+
+
 def test_withdrawn_mistake_is_not_held_against_the_phone(app, staff):
     phone, mistaken = apply(app, "张明", "6栋201")
     phone.submit("/join/status", "/withdraw")
