@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -109,7 +110,7 @@ def test_project_runs_from_procurement_to_closing_over_http(works: Works, client
     assert works.project.state == "closed"
     page = people.get(base)
     assert "已结项" in page
-    assert "已拨付¥13,700" in page
+    assert re.search("已拨付(<[^>]+>| )*¥13,700", page)
 
 
 def sign_contract_over_http(works: Works, people: People, base: str) -> None:
@@ -190,10 +191,10 @@ def test_query_count_does_not_grow_with_milestones(works: Works, client: Client)
     client.post("/sign-out")
     insert_milestones_and_payments(works, 300, 300)
     assert {path: count_queries(lambda path=path: client.get(path)) for path in paths} == few
-    assert few[paths[0]] <= 14  # seven find who acts next
+    assert few[paths[0]] <= 17  # seven find who acts next; three its cycle and supervisors
     assert few[paths[1]] <= 9
     assert few[paths[2]] <= 10  # with each project's position
     people.as_("worker1")
-    assert count_queries(lambda: client.get(paths[0])) == few_worker <= 18
+    assert count_queries(lambda: client.get(paths[0])) == few_worker <= 21
     people.as_(SUPERVISOR)
-    assert count_queries(lambda: client.get(paths[0])) == few_supervisor <= 18
+    assert count_queries(lambda: client.get(paths[0])) == few_supervisor <= 21
