@@ -97,6 +97,9 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
     review = latecomer.submit(f"/rounds/{ROUND}/vote", "/vote", choices=[CODE])
     assert "您的选票已记录" in latecomer.submit(review, "/ballot").text
     newcomer = admit(app, worker, "欧阳青", "9栋901")
+    welcome = newcomer.get("/join").text
+    assert "<h2>您不在本轮投票名册中" in welcome
+    assert f'act join-wide" href="/c/{PLACE}/2026/proposals/new"' in welcome
     for path in ("/", "/me", f"/c/{PLACE}/votes", f"/rounds/{ROUND}"):
         assert "去投票" not in newcomer.get(path).text
 
