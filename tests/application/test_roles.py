@@ -62,7 +62,7 @@ MORE = {
     "audits.show_flag": 28,
     "front.desk": 85,
     "front.show_board": 90,
-    "front.cycle": 70,  # includes the public board
+    "front.cycle": 72,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
     "council.sessions": 13,  # with the members

@@ -85,7 +85,7 @@ def test_repair_is_reimbursed_against_a_receipt_and_two_photos(works, forms):
     forms.cosign()
     forms.submit("officer", "/acceptance/accept", maintainer="物业服务处", signed_by="经理")
     works.pass_days(14)
-    assert "改造前后" in forms.submit("finance", "/purchase/settle").text
+    assert "改造前改造后" in forms.submit("finance", "/purchase/settle").text
     account = queries.settlement(works.project.id)
     assert (account.paid, account.retention, account.remainder) == (Money.yuan(3_300), ZERO, Money.yuan(100))
     assert (works.project.retention_until, list(queries.list_open_tasks(works.project.id))) == (None, [])
