@@ -40,7 +40,7 @@ class TakeUp:
 
     @property
     def states(self) -> list[str]:
-        """Whether importing, inviting and confirming are ``past``, ``now`` or ``next``."""
+        """The state of importing, inviting and confirming: ``past``, ``now``, ``next`` or ``skipped``."""
         is_invited = self.applied > 0 if self.by_link else 0 < self.people.joined == self.people.total
         done = (self.has_list, is_invited, self.admitted > 0)
         current: int | None
@@ -50,7 +50,8 @@ class TakeUp:
             current = None if is_invited else 1
         else:
             current = None if self.applied else 0  # a council without a list can admit people one by one
-        return ["now" if step == current else "past" if done[step] else "next" for step in range(3)]
+        undone = ("skipped", "next", "next")
+        return ["now" if step == current else "past" if done[step] else undone[step] for step in range(3)]
 
 
 def count_by_building(flats: Iterable[tuple[str, bool]]) -> list[tuple[str, Share]]:
@@ -59,6 +60,7 @@ def count_by_building(flats: Iterable[tuple[str, bool]]) -> list[tuple[str, Shar
     groups: dict[str, list[bool]] = defaultdict(list)
     for flat, has_joined in flats:
         name = split_flat(flat).building
-        groups[names.setdefault(folded(name).removesuffix("单元"), name)].append(has_joined)  # zh only
+        key = folded(name).removesuffix("单元")  # zh only
+        groups[names.setdefault(key, key if key.isdigit() else name)].append(has_joined)
     ordered = sorted(groups, key=lambda name: (not name, door_order(name)))
     return [(name, Share(sum(groups[name]), len(groups[name]))) for name in ordered]

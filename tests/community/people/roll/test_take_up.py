@@ -21,11 +21,11 @@ PAGE = "/c/FT-LH/residents"
     ("recorded", "states"),
     [
         ({}, "now next next"),
-        ({"people": Share(2, 300)}, "next now next"),
+        ({"people": Share(2, 300)}, "skipped now next"),
         ({"has_list": True}, "past now next"),
         ({"has_list": True, "waiting": 1}, "past next now"),
         ({"has_list": True, "applied": 1}, "past past next"),
-        ({"applied": 3, "admitted": 3}, "next past past"),
+        ({"applied": 3, "admitted": 3}, "skipped past past"),
         ({"has_list": True, "applied": 4, "admitted": 3, "waiting": 1}, "past past now"),
         ({"has_list": True, "by_link": False, "people": Share(2, 3)}, "past now next"),
         ({"has_list": True, "by_link": False}, "past past next"),
@@ -46,8 +46,8 @@ def test_flats_count_under_the_building_that_they_name():
         "东门小卖部": True,
     }
     assert count_by_building(flats.items()) == [
-        ("2栋", Share(1, 3)),
-        ("10栋", Share(1, 1)),
+        ("2", Share(1, 3)),
+        ("10", Share(1, 1)),
         ("", Share(1, 2)),
     ]
 
