@@ -17,7 +17,7 @@ from micro_projects.web.context import get_actor_or_none, now
 @bp.app_template_global("suggest_community_action")
 def _suggest_community_action(place: Place) -> SuggestedAction | None:
     """Return the main action of the community's own page, so that the two never disagree."""
-    action: SuggestedAction | None = pages.community(place, get_actor_or_none(), now())["open_now"]
+    action = pages.suggest_community_action(place, get_actor_or_none(), now())
     if action and action.more and action.what == _(NOT_A_VOTER.what):  # say so, but offer what they can do
         (label, url), *others = action.more
         return replace(action, label=label, url=url, until=None, more=[*others, (action.label, action.url)])
