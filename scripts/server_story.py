@@ -141,7 +141,7 @@ def read_sheet(output: str) -> list[str]:
 def back_up(network: Network) -> list[str]:
     """Back up to SFTP, hand over to S3 and run the nightly job; return the sheet in use."""
     run = network.run_on_server
-    assert "could not be used" in run("micro-projects-server offsite", *S3[:2], "wrong", exit_code=1)
+    assert "password is wrong" in run("micro-projects-server offsite", *S3[:2], "wrong", exit_code=1)
     old_sheet = read_sheet(run("micro-projects-server offsite", *SFTP))
     assert list(network.folder.glob("sftp/home/*/backups/*/snapshots/*"))
     report("backed up to SFTP")

@@ -136,7 +136,7 @@ def test_handover_empties_the_old_repository_only_after_the_new_sheet_is_typed_b
 
     assert server.run("offsite", *answers) == ""
     first = offsite.read_sheet(server)
-    assert server.run("offsite", "yes", *answers[:2], "a wrong secret") == "storage_failed"
+    assert server.run("offsite", "yes", *answers[:2], "a wrong secret") == "wrong_credentials"
     assert offsite.read_sheet(server) == first
     assert server.run("offsite", "yes", *answers, first.passphrase) == "old_copies_left"
     second = offsite.read_sheet(server)

@@ -22,6 +22,9 @@ _ADDRESS = re.compile(
 )
 _BUCKET_IN_HOST = re.compile(r"(https?://)([\w-]+)\.((?:oss-|cos\.|obs\.|s3[.-])[^/]+)(.*)")
 _HOST_STYLE_ONLY = (".aliyuncs.com", ".myqcloud.com", ".myhuaweicloud.com")
+_WRONG_CREDENTIALS = re.compile(
+    r"signature we calculated|access key id you provided|permission denied \(", re.I
+)
 _PORTS = {"http": 80, "https": 443, "sftp": 22}
 
 
@@ -97,13 +100,18 @@ def run_restic(machine: Machine, sheet: Sheet, *arguments: str | Path, folder: P
         repository = f"s3:{sheet.address}"
         option = f"s3.bucket-lookup={'dns' if str(url.hostname).endswith(_HOST_STYLE_ONLY) else 'auto'}"
         variables |= {"AWS_ACCESS_KEY_ID": sheet.account, "AWS_SECRET_ACCESS_KEY": sheet.password}
-    return machine.run_program(
-        *("restic", "--quiet", "--no-cache", f"--repo={repository}", f"--option={option}", *arguments),
-        failure="storage_failed",
-        variables=variables,
-        folder=folder,
-        timeout=120 if arguments[0] in ("init", "unlock", "snapshots") else None,
-    )
+    try:
+        return machine.run_program(
+            *("restic", "--quiet", "--no-cache", f"--repo={repository}", f"--option={option}", *arguments),
+            failure="storage_failed",
+            variables=variables,
+            folder=folder,
+            timeout=120 if arguments[0] in ("init", "unlock", "snapshots") else None,
+        )
+    except StepError as error:
+        if _WRONG_CREDENTIALS.search(str(error)):
+            raise StepError("wrong_credentials") from error
+        raise
 
 
 def _write_askpass(machine: Machine) -> Path:
