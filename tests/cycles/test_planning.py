@@ -13,6 +13,7 @@ from builders.visitors import Visits
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.web.transactions import begin_write
+from support.drawings import read_cycle
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -194,8 +195,8 @@ def test_proposing_begins_when_the_notice_is_over_and_the_day_has_come(client, a
     clock.forward(timedelta(days=30))
     tick(app)
     page = client.get("/c/FT-LH/2026").get_data(as_text=True)
-    assert "提案征集中" in page
-    assert "还有 19 天" in page
+    assert read_cycle(page).startswith("now")
+    assert "还有19天" in page
 
 
 def test_last_years_rules_are_filled_in_and_what_differs_is_marked(client, app, founded, clock):
