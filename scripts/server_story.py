@@ -165,9 +165,9 @@ def back_up(network: Network) -> list[str]:
 def renew_and_repair(network: Network, council: Council) -> None:
     """Renew the certificate, reboot and run the installer again."""
     certificate = network.disk / "var/lib/micro-projects/certificate.pem"
-    first_certificate = certificate.read_text()
+    first_certificate = certificate.read_text(encoding="utf-8")
     network.run_on_server("certbot renew --force-renewal --no-random-sleep-on-renew")
-    assert certificate.read_text() != first_certificate
+    assert certificate.read_text(encoding="utf-8") != first_certificate
     network.shut_down()
     network.boot()
     check_health(network)
@@ -180,10 +180,10 @@ def renew_and_repair(network: Network, council: Council) -> None:
 def restore(network: Network, council: Council, sheet: list[str]) -> None:
     """Wipe the server, and restore with nothing but the sheet and the software."""
     settings = network.disk / "etc/micro-projects/environment"
-    secret = re.findall(r"(?m)^MICRO_PROJECTS_SECRET_KEY=(\w+)", settings.read_text())[0]
+    secret = re.findall(r"(?m)^MICRO_PROJECTS_SECRET_KEY=(\w+)", settings.read_text(encoding="utf-8"))[0]
     network.replace_server()
     network.run_on_server(f"{UNPACK} && {SCRIPT} restore", *sheet)
-    assert secret not in settings.read_text()
+    assert secret not in settings.read_text(encoding="utf-8")
     check_health(network)
     check_people(network, council)
     network.run_on_server("micro-projects-server backup")
@@ -195,10 +195,12 @@ def prepare_release(network: Network, *statements: str) -> None:
     network.run_on_server(UNPACK)
     source = network.disk / "root/micro-projects"
     package = source / "micro_projects/__init__.py"
-    package.write_text(package.read_text().replace(__version__, NEXT_VERSION))
+    package.write_text(
+        package.read_text(encoding="utf-8").replace(__version__, NEXT_VERSION), encoding="utf-8"
+    )
     previous = max(int(path.name[:4]) for path in source.glob("migrations/versions/[0-9]*.py"))
     migration = MIGRATION.format(revision=previous + 1, previous=previous, statements=statements)
-    (source / f"migrations/versions/{previous + 1:04d}_check.py").write_text(migration)
+    (source / f"migrations/versions/{previous + 1:04d}_check.py").write_text(migration, encoding="utf-8")
 
 
 def upgrade(network: Network, council: Council) -> None:

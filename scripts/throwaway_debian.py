@@ -79,28 +79,30 @@ def download_system(cache: Path, suite: str) -> None:
     packages = cache / "packages"
     wanted = [*PACKAGES.split(), "systemd-timesyncd", "openssh-server"]
     stamp = packages / "wanted"
-    if not stamp.exists() or stamp.read_text().split() != wanted:
+    if not stamp.exists() or stamp.read_text(encoding="utf-8").split() != wanted:
         (packages / "partial").mkdir(parents=True, exist_ok=True)
         apt = ["apt-get", "-qy", f"-oDir={base}", f"-oDir::State::status={base}/var/lib/dpkg/status"]
         apt += [f"-oDir::Cache::archives={packages}", "-oAPT::Sandbox::User=root"]
         run(*apt, "update")
         run(*apt, "install", "--download-only", "--no-install-recommends", *wanted)
-        (packages / "Packages").write_text(run("dpkg-scanpackages", ".", folder=packages))
-        stamp.write_text(" ".join(wanted))
+        (packages / "Packages").write_text(run("dpkg-scanpackages", ".", folder=packages), encoding="utf-8")
+        stamp.write_text(" ".join(wanted), encoding="utf-8")
     _download_wheels(cache, PYTHONS[suite])
 
 
 def _download_wheels(cache: Path, python: str) -> None:
     """Download the locks for another Python, whose markers pip would read as this one's."""
-    locks = "".join((ROOT / "requirements" / name).read_text() for name in ("run.txt", "build.txt"))
+    locks = "".join(
+        (ROOT / "requirements" / name).read_text(encoding="utf-8") for name in ("run.txt", "build.txt")
+    )
     versions = {"python_version": python, "python_full_version": f"{python}.2"}
     pins = re.findall(r"^(\S+)(?: ; (.*?))? +(--hash.*)", locks.replace("\\\n", ""), re.M)
     lock = "".join(
         f"{pin} {hashes}\n" for pin, marker, hashes in pins if not marker or Marker(marker).evaluate(versions)
     )
     stamp = cache / "wheels.txt"
-    if not stamp.exists() or stamp.read_text() != lock:
-        (cache / "wanted.txt").write_text(lock)
+    if not stamp.exists() or stamp.read_text(encoding="utf-8") != lock:
+        (cache / "wanted.txt").write_text(lock, encoding="utf-8")
         pip = (sys.executable, "-m", "pip", "download", "--no-cache-dir", "--no-deps", "--only-binary=:all:")
         run(*pip, f"--python-version={python}", "-r", cache / "wanted.txt", "-d", cache / "packages/wheels")
         (cache / "wanted.txt").rename(stamp)
@@ -108,7 +110,7 @@ def _download_wheels(cache: Path, python: str) -> None:
 
 def run_isolated(command: list[str]) -> int:
     """Run a command in its own control group, mounts and network, and end whatever it leaves running."""
-    mounts = [line.split() for line in Path("/proc/mounts").read_text().splitlines()]
+    mounts = [line.split() for line in Path("/proc/mounts").read_text(encoding="utf-8").splitlines()]
     hierarchy = next(mount[1] for mount in mounts if mount[2] == "cgroup2")
     group = Path(hierarchy, f"micro-projects-check-{os.getpid()}")
     group.mkdir()
@@ -116,8 +118,11 @@ def run_isolated(command: list[str]) -> int:
     try:
         return subprocess.call(["sh", "-c", enter, "sh", *command])
     finally:
-        (group / "cgroup.kill").write_text("1")
-        wait_for("the processes to end", lambda: "populated 0" in (group / "cgroup.events").read_text())
+        (group / "cgroup.kill").write_text("1", encoding="utf-8")
+        wait_for(
+            "the processes to end",
+            lambda: "populated 0" in (group / "cgroup.events").read_text(encoding="utf-8"),
+        )
         for folder, _, _ in os.walk(group, topdown=False):
             os.rmdir(folder)
 
@@ -144,7 +149,7 @@ class Network:
 
     def start_services(self) -> None:
         """Set up the network, DNS, the certificate authority and both kinds of storage."""
-        (self.folder / "resolv.conf").write_text(f"nameserver {OUTSIDE}\n")
+        (self.folder / "resolv.conf").write_text(f"nameserver {OUTSIDE}\n", encoding="utf-8")
         run("mount", "--no-mtab", "--bind", self.folder / "resolv.conf", "/etc/resolv.conf")
         run("mount", "--no-mtab", "-t", "tmpfs", "tmpfs", "/run")
         if not Path("/sys/fs/cgroup/cgroup.procs").exists():  # a host with both versions of control groups
@@ -182,13 +187,13 @@ class Network:
             "httpPort": 80,
             "tlsPort": 443,
         }
-        (self.folder / "pebble.json").write_text(json.dumps({"pebble": settings}))
+        (self.folder / "pebble.json").write_text(json.dumps({"pebble": settings}), encoding="utf-8")
         steady = ("env", "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0")
         self._start("pebble", *steady, "pebble", "-config=pebble.json", f"-dnsserver={OUTSIDE}:53")
         _wait_for_port(15000)
         trust = ssl.create_default_context(cafile=self.certificate)
         root = httpx.get("https://authority.test:15000/roots/0", verify=trust, trust_env=False)
-        self.authority.write_text(root.text)
+        self.authority.write_text(root.text, encoding="utf-8")
 
     def _start_s3(self) -> None:
         identity = {
@@ -196,7 +201,7 @@ class Network:
             "credentials": [{"accessKey": S3[1], "secretKey": S3[2]}],
             "actions": ["Admin"],
         }
-        (self.folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
+        (self.folder / "s3.json").write_text(json.dumps({"identities": [identity]}), encoding="utf-8")
         (self.folder / "s3").mkdir()
         weed = (
             f"weed server -s3 -s3.config=s3.json -dir=s3 -ip={OUTSIDE} -ip.bind={OUTSIDE} -master.telemetry=false "
@@ -235,14 +240,14 @@ class Network:
             "etc/hosts": "127.0.0.1 localhost rented\n",
             "etc/apt/sources.list": "deb [trusted=yes] file:/mnt ./\n",
             "etc/pip.conf": "[global]\nno-index = true\nfind-links = /mnt/wheels\n",
-            "usr/local/share/ca-certificates/outside.crt": self.certificate.read_text(),
-            "usr/local/share/ca-certificates/authority.crt": self.authority.read_text(),
+            "usr/local/share/ca-certificates/outside.crt": self.certificate.read_text(encoding="utf-8"),
+            "usr/local/share/ca-certificates/authority.crt": self.authority.read_text(encoding="utf-8"),
             "root/.config/letsencrypt/cli.ini": "server = https://authority.test:14000/dir\n",
         }
         for name, text in files.items():
             (disk / name).parent.mkdir(parents=True, exist_ok=True)
             (disk / name).unlink(missing_ok=True)
-            (disk / name).write_text(text)
+            (disk / name).write_text(text, encoding="utf-8")
 
     def replace_server(self) -> None:
         """Wipe the server, and boot a fresh one with the source archive in root's home folder."""
@@ -264,7 +269,7 @@ class Network:
         children = Path(f"/proc/{nspawn.pid}/task/{nspawn.pid}/children")
 
         def find_init() -> str:
-            pids = children.read_text().split()
+            pids = children.read_text(encoding="utf-8").split()
             return next((pid for pid in pids if Path(f"/proc/{pid}/root/run/systemd/private").exists()), "")
 
         wait_for(f"the boot (see {self.folder}/boot.log)", find_init)
@@ -285,7 +290,7 @@ class Network:
 
     def write_script(self, name: str, line: str) -> None:
         """Write a one-line shell script into the folder."""
-        (self.folder / name).write_text(f"#!/bin/sh\n{line}\n")
+        (self.folder / name).write_text(f"#!/bin/sh\n{line}\n", encoding="utf-8")
         (self.folder / name).chmod(0o755)
 
     def run_on_server(self, command: str, *answers: str, exit_code: int = 0) -> str:
@@ -298,7 +303,7 @@ class Network:
             text=True,
             check=False,
         )
-        with (self.folder / "commands.log").open("a") as log:
+        with (self.folder / "commands.log").open("a", encoding="utf-8") as log:
             log.write(f"# {command}\n{result.stdout}\n")
         if result.returncode != exit_code:
             sys.exit(f"{command} exited with {result.returncode}:\n{result.stdout}")

@@ -47,7 +47,7 @@ def _parse_arguments(arguments: Sequence[str]) -> argparse.Namespace:
 @contextmanager
 def _take_turn(machine: Machine) -> Iterator[None]:
     """Wait for any other of these commands, such as the nightly job, to end."""
-    with (machine.root / "run/micro-projects-server.lock").open("w") as lock:
+    with (machine.root / "run/micro-projects-server.lock").open("w", encoding="utf-8") as lock:
         os.fchmod(lock.fileno(), 0o600)
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

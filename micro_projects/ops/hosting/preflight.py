@@ -52,7 +52,7 @@ def check_server(machine: Machine) -> None:
         return
     if found := _list_other_sites(machine):
         raise StepError("other_site", found=", ".join(found))
-    memory = int((machine.root / "proc/meminfo").read_text().split()[1]) * 1024
+    memory = int((machine.root / "proc/meminfo").read_text(encoding="utf-8").split()[1]) * 1024
     if memory < LEAST_MEMORY:
         raise StepError("little_memory", megabytes=memory // 2**20)
     check_disk(machine)
@@ -62,7 +62,9 @@ def _list_other_sites(machine: Machine) -> list[str]:
     """Return the files and listening ports that show another site, running or stopped."""
     paths = [path for pattern in _SITE_FILES for path in sorted(machine.root.glob(pattern))]
     tables = sorted((machine.root / "proc/net").glob("tcp*"))
-    sockets = [line.split() for table in tables for line in table.read_text().splitlines()[1:]]
+    sockets = [
+        line.split() for table in tables for line in table.read_text(encoding="utf-8").splitlines()[1:]
+    ]
     listening = {str(int(row[1].rpartition(":")[2], 16)) for row in sockets if row[3] == "0A"}
     return [*map(str, paths), *(f"TCP {port}" for port in sorted(listening & _PORTS))]
 
