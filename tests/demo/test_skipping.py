@@ -221,7 +221,7 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
         assert project_queries.project(code).state == "closed"
     assert len(statements) < 29_500
     assert "结果正在公示" in visitor.get(page.link("/rounds/FT-LH-2026B2-R1/result")).text
-    assert "正在公示决议结果" in visitor.get("/c/FT-LH/2026B2").text
+    assert "投票结果正在公示" in visitor.get("/c/FT-LH/2026B2").text
     assert not re.search(r"最早\d", visitor.get("/c/FT-LH").text)
     visitor.submit("/", "/demo/enter", demo_role="officer")
     assert not re.search("停滞|已超过原定期限", visitor.get("/board/FT-LH").text)
