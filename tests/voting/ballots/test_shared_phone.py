@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 
 from builders.phones import admit_phone
+from micro_projects.assisted_service.disowning import list_own_actions
 from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation.actions import generate_codes, put_in_force
@@ -111,3 +112,20 @@ def test_slip_for_a_role_shows_what_an_admitted_phone_did_before(app, voting: Vo
     )
     assert 'href="/account/review"' in done.text
     assert 'name="entry"' in phone.get("/account/review").text
+
+
+def test_review_lists_nothing_confidential_on_a_shared_phone(app, voting: VotingScenario) -> None:
+    husband, wife = voting.actor("resident01"), voting.actor("resident02")
+    worker = voting.actor("worker1")
+    facts = {"on_behalf_of": wife.id, "place": voting.round.place_id}
+    with begin_write() as at:
+        write_audit_entry(worker, "people.admit", None, at, **facts)
+        write_audit_entry(wife, "objection.file", voting.round.ref, at)
+        write_audit_entry(worker, "people.activate", None, at + timedelta(minutes=1), **facts)
+    (objection,) = (row.entry.id for row in list_own_actions(wife.id) if row.entry.act == "objection.file")
+    button = f'name="entry" value="{objection}"'
+    assert button in admit_phone(app, wife.id).get("/account/review").text
+    phone = admit_phone(app, husband.id, wife.id)
+    page = phone.get("/account/review")
+    assert (page.status_code, button in page.text) == (200, False)
+    assert phone.post("/account/review", data={"entry": objection}).refusal == "shared_phone"

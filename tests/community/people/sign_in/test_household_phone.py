@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from datetime import timedelta
 
 import pytest
@@ -10,8 +9,6 @@ from flask import template_rendered
 from sqlalchemy import select, update
 
 from builders.phones import admit_phone, close_browser, open_with_cookie, read_cookie
-from micro_projects.assisted_service import disowning
-from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.data_retention.actions import close_account, forget_person
 from micro_projects.community.people.models import RollEntry
@@ -267,17 +264,3 @@ def test_form_of_an_ended_password_session_is_not_sent_as_the_phones_resident(in
         resident_actions.end_sign_ins(queries.account("resident09"))
     assert phone.post("/account/sign-ins/end").location.startswith("/sign-in")
     assert find_user(phone) == family[0]
-
-
-@pytest.mark.essential
-def test_review_after_a_recovery_lists_nothing_confidential_on_a_shared_phone(inside, family, monkeypatch):
-    subject = SubjectRow(kind="proposal", code="FT-LH-2026-001")
-    own_actions = [
-        disowning.OwnAction(AuditEntry(id=number, act=act, at=now()), subject, False)
-        for number, act in enumerate(("proposal.support", "objection.file"), 1)
-    ]
-    monkeypatch.setattr(disowning, "list_own_actions", lambda _person_id: own_actions)
-    phone = admit_phone(inside, *family[:2])
-    page = phone.get("/account/review").text
-    assert re.findall(r'name="entry" value="(\d+)"', page) == ["1"]
-    assert phone.post("/account/review", data={"entry": 2}).refusal == "shared_phone"

@@ -72,7 +72,7 @@ def test_year_starts_again_with_each_use_and_its_end_is_explained(client, clock)
 @pytest.mark.each_database
 def test_phone_needs_no_secret_key_and_the_stored_hash_opens_nothing(inside, resident_id, monkeypatch):
     cookie = read_cookie(admit_phone(inside, resident_id))
-    monkeypatch.setattr(inside, "secret_key", "the key of a restored site")
+    monkeypatch.setitem(inside.config, "SECRET_KEY", "the key of a restored site")
     assert is_signed_in(open_with_cookie(inside, cookie))
     stored = db.session.scalars(select(PhoneSignIn)).one()
     with inside.test_request_context():  # a backup's reader has the database and the personal-data key
@@ -92,7 +92,7 @@ def make_old_cookie(app, days_left=30):
 def test_old_cookie_is_exchanged_on_first_use(inside, clock, monkeypatch):
     phone = open_with_cookie(inside, make_old_cookie(inside))
     assert is_signed_in(phone)
-    monkeypatch.setattr(inside, "secret_key", "the key of a restored site")
+    monkeypatch.setitem(inside.config, "SECRET_KEY", "the key of a restored site")
     clock.forward(timedelta(days=300))
     assert is_signed_in(phone)
 
