@@ -91,16 +91,18 @@ def test_a_lead_stays_examined_until_reopened_or_a_new_case_appears(town, client
     assert (stale.status_code, "写了很久的说明" in stale.text) == (404, True)
 
 
-def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client, monkeypatch):
-    # An area without projects has no grid; tests/reports/test_glance.py counts that one's queries.
-    monkeypatch.setitem(client.application.jinja_env.globals, "load_audit_grid", lambda paths, leads: None)
+def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client):
     sign_in(client, "auditor")
     today, tomorrow = town.today(), town.today() + timedelta(days=1)
     assert find_links(client, "/audit?since=never&until=9999-12-31")
+    period = f"/audit?place=FT&since={today}&until={today}"
+    assert find_links(client, period)
+    assert not find_links(client, "/audit?place=FT-XM")
+    # Only the first page has the grid, whose queries tests/reports/test_glance.py counts.
     with record_statements() as full:
-        assert find_links(client, f"/audit?place=FT&since={today}&until={today}")
+        assert client.get(f"{period}&after=1").status_code == 200
     with record_statements() as empty:
-        assert not find_links(client, "/audit?place=FT-XM")
+        assert client.get("/audit?place=FT-XM&after=1").status_code == 200
     assert len(full) == len(empty)
     assert not find_links(client, f"/audit?since={tomorrow}")
     assert not find_links(client, "/audit?until=2025-12-31")
