@@ -21,7 +21,7 @@ from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import urgent_actions
-from micro_projects.web.formatting import last_minute
+from micro_projects.web.formatting import last_minute, short_deadline
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -126,9 +126,9 @@ def test_cycle_page_shows_notice_end_as_deadline_for_ruleset_review(year: Story)
         cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Ruleset(), dates, now)
         cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
         cycle_actions.open_cycle(year.as_("officer"), cycle, now)
-    ends = last_minute(log_queries.newest(cycle.id, "C1")[0].ends_at)
+    ends = short_deadline(log_queries.newest(cycle.id, "C1")[0].ends_at)
     page = Visits(year.app, year.clock).opens("resident01", "/c/FT-LH/2026")
-    assert f"截止：{ends}" in page.text
+    assert f"{ends} 截止" in page.text
 
 
 def test_proposal_window_is_unchanged_with_week_left_and_no_objection(year: Story) -> None:
