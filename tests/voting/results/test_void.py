@@ -17,9 +17,9 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.voting.exclusive_groups import actions as exclusive_group_actions
 from micro_projects.voting.integrity import CHECKS
 from micro_projects.voting.rounds import queries
-from micro_projects.web.formatting import short_day
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
+from support.drawings import read_cycle_links
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -173,16 +173,16 @@ def test_void_for_roll_error_allows_time_to_correct_roll(voting: VotingScenario,
     assert (voting.round.number, voting.round.roll_size) == (2, first.roll_size - 1)
 
 
-def test_cycle_page_shows_progress_of_repeat_round(voting: VotingScenario, sees) -> None:
+def test_cycle_page_shows_progress_of_repeat_round(voting: VotingScenario, sees, client) -> None:
     a = voting.codes[0]
     first = voids.adopted(voting, [[a]] * 20)
     voids.uphold(voting, voids.object_to(voting, first))
     voting.pass_days(1)
-    assert f"{short_day(first.posted_at)}–" not in sees("resident02", "/c/FT-LH/2026")
+    assert "表决结果" not in read_cycle_links(client.get("/c/FT-LH/2026").text)
     second = voids.adopted(voting, [[a]] * 20)
     page = sees("resident02", "/c/FT-LH/2026")
     assert "投票结果正在公示" in page
-    assert f"{short_day(second.posted_at)}–" in page
+    assert read_cycle_links(client.get("/c/FT-LH/2026").text)["表决结果"] == f"/notices/{second.code}"
     voting.to(second.gate_unconfirmed_at)
     assert "入选的项目正在审定和实施" in sees("resident02", "/c/FT-LH/2026")
 
