@@ -12,8 +12,8 @@ NOTICE = "FT-LH-2025-D2"
 
 
 def test_a_notice_is_reprinted_only_when_the_demo_is_served_on_another_port(app: Flask) -> None:
-    def download() -> bytes:
-        return app.test_client().get(f"/notices/{NOTICE}.pdf", headers={"Accept-Language": "en"}).data
+    def download(query: str = "") -> bytes:
+        return app.test_client().get(f"/notices/{NOTICE}.pdf{query}", headers={"Accept-Language": "en"}).data
 
     with app.app_context():
         stored = printout_queries.sheet(NOTICE, "a4").pdf
@@ -25,5 +25,4 @@ def test_a_notice_is_reprinted_only_when_the_demo_is_served_on_another_port(app:
     assert ":8000" not in text
     assert "提出异议" in text
 
-    app.extensions["settings"] = replace(app.extensions["settings"], demo=False)
-    assert download() == stored
+    assert download("?stored") == stored
