@@ -68,7 +68,6 @@ def test_ranks_and_points_are_counted(voting, connect):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_one_voter_racing_over_page_and_api_has_one_ballot(voting, connect):
     api, codes, barrier = connect("resident01"), voting.codes, Barrier(5, timeout=60)
     browsers = [connect("resident01").browser for _ in range(2)]

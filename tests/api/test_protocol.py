@@ -68,7 +68,6 @@ def test_a_phone_number_in_json_cannot_reach_the_public_log(app, story):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_lists_filter_by_community(voting, connect):
     api = connect()
     import_rows(CLOCK_ACTOR, FINISHED)

@@ -9,7 +9,7 @@ from micro_projects.db.engine import create_engine
 from support.databases import Databases
 from support.pages import faults
 
-pytestmark = [pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = pytest.mark.fast
 
 HEADERS = {"Content-Security-Policy": "default-src 'none'"}
 PAGE = '<!doctype html><html lang="zh-CN"><head><title>公示</title></head><body><h1>公示</h1>{}</body></html>'

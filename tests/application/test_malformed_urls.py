@@ -25,7 +25,6 @@ def test_oversized_id_in_url_returns_404(app: Flask, number: str) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_nul_and_out_of_range_url_values_cause_no_server_error(app: Flask) -> None:
     expected = {
         "/proposals/%00": 404,

@@ -18,8 +18,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
 
-pytestmark = pytest.mark.database_specific
-
 
 def test_cached_statement_is_built_once_and_bound_per_call(inside):
     built = []

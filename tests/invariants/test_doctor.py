@@ -17,7 +17,7 @@ from micro_projects.ops import doctor
 from support.ballot import stamp_newest_migration
 from support.work_counter import line_budget
 
-pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.database_specific]
+pytestmark = [pytest.mark.played, pytest.mark.slow]
 
 CORRUPTIONS: dict[str, str] = {
     # what somebody with the database file could write once the guards are gone

@@ -21,7 +21,7 @@ from micro_projects.web.transactions import begin_write
 from support import integrity_checks, papers
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 def redact_latest_entry(founded, kind: str) -> None:

@@ -23,7 +23,7 @@ from micro_projects.extensions import Base
 from support.databases import Databases
 from support.valid_rows import DAYS, Row, checks, insert, row, similar_row
 
-pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = pytest.mark.integration
 
 registry.load_models()
 TABLES = Base.metadata.tables

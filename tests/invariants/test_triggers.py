@@ -12,7 +12,7 @@ from sqlalchemy.exc import DatabaseError
 from micro_projects.db.triggers import TRIGGERS
 from micro_projects.extensions import db
 
-pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.each_database]
 
 NOW = "'2027-01-01 00:00:00'"
 REFUSED: dict[str, tuple[str, str]] = {

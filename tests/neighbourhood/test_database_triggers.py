@@ -9,7 +9,7 @@ from sqlalchemy.exc import DBAPIError
 from builders.service_requests import ServiceRequestScenario
 from micro_projects.extensions import db
 
-pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = pytest.mark.each_database
 
 
 def sql(statement: str, **values: object) -> None:

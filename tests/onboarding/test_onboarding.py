@@ -41,7 +41,7 @@ from support.setup_workbooks import (
     workbook,
 )
 
-pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = pytest.mark.integration
 
 
 def create_district() -> actions.SetupResult:

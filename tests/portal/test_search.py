@@ -17,7 +17,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 def index_documents(app, clock, *documents):

@@ -11,7 +11,7 @@ from micro_projects.proposals import integrity
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def listed_codes(story, states=(), after=0, limit=10):

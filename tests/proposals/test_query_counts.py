@@ -19,7 +19,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.transactions import begin_write
 from support.statements import PROPOSAL, record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OTHER = replace(TEXT, title="东门口加装夜间照明")
 
 

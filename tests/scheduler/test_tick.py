@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.server.scheduler import RELIED_ON, JobListingError, done_work, jobs, tick
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 @pytest.mark.fast

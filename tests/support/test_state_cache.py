@@ -28,7 +28,7 @@ from support import cache_keys, rundir, state_cache
 from support.databases import Databases
 from support.state_cache import StateCache
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 class Story:

@@ -12,7 +12,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries, record_content
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = pytest.mark.fast
 
 
 @pytest.mark.each_database

@@ -35,7 +35,7 @@ from support import trustees
 from support.trustees import freeze_with_trustees, open_with_shares
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.database_specific, pytest.mark.essential]
+pytestmark = pytest.mark.essential
 
 
 def key_file(story: VotingScenario) -> Path:

@@ -18,8 +18,6 @@ from micro_projects.web import concurrency_limit
 from micro_projects.web.concurrency_limit import SEATS, SlotHoldingStream, acquire_slot
 from support.work_counter import count_calls
 
-pytestmark = pytest.mark.database_specific
-
 
 @pytest.fixture(autouse=True)
 def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from micro_projects.kernel.clock import ManualClock
     from support.client import Client
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 NEW = "/c/FT-LH/2026/proposals/new"
 
 

@@ -30,7 +30,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.web.optimistic_lock import CHANGED, SHOWN
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 STALE_MESSAGE = "您打开页面后内容已发生变化"
 
 

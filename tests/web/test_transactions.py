@@ -15,8 +15,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 
-pytestmark = pytest.mark.database_specific
-
 
 @pytest.mark.founded
 @pytest.mark.each_database

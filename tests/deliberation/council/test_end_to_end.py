@@ -13,7 +13,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 from support.hook_registration import register_for_test
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 @pytest.mark.each_database

@@ -129,7 +129,6 @@ def test_only_author_can_edit_comment(story: Story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_comment_rules(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()

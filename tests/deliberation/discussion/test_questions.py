@@ -156,7 +156,6 @@ def test_assisted_question_is_exempt_from_rate_limit(story: Story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_question_rules(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)

@@ -139,7 +139,6 @@ def test_visit_report_is_due_until_disclosed_once(story: Story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_site_visit_rules(story: Story) -> None:
     proposal = story.deliberating()
     visit, off = planned(story, proposal), planned(story, proposal)

@@ -193,7 +193,6 @@ def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_protects_forum_points_and_seats(hall: ForumScenario) -> None:
     hall.call(places=1)
     run_action(participation_actions.sign_up, hall.as_("resident01"), hall.forum, "")

@@ -400,7 +400,6 @@ def test_only_deciding_office_reads_hidden_content_with_logged_reason(story: Sto
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_review_rules(story: Story) -> None:
     contribution = post_comment(story, story.deliberating())
     review = reported(story, contribution)

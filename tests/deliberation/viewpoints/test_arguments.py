@@ -113,7 +113,6 @@ def test_moderator_can_page_through_all_pickable_comments(story: Story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_argument_endorsed_by_both_sides_ranks_first(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
     proposal = story.deliberating()

@@ -404,7 +404,6 @@ ELSEWHERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'neighbo
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_survey_rules(talk: SurveyScenario) -> None:
     talk.answer("resident01", s1="agree")
 

@@ -207,7 +207,6 @@ def test_worker_confirms_notice_is_still_posted(d1):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_protects_missing_notice_reports(d1):
     report_missing(d1, "resident05")
     report_missing(d1, "worker1")

@@ -338,7 +338,6 @@ def test_unposted_notice_is_extended_before_release_after_forty_idle_days(unhung
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_allows_only_recorded_extensions_of_notice_period(d1):
     for change in (
         "ends_at = '2026-03-05 16:00:00'",

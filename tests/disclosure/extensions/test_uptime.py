@@ -86,7 +86,6 @@ def test_no_outage_is_recorded_before_first_successful_probe(beat):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_outage_records_are_immutable(beat):
     beat(0)
     beat(90)

@@ -24,8 +24,6 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.disclosure_check import faults
 
-pytestmark = pytest.mark.database_specific
-
 
 def disclosed() -> list[tuple[LogEntry, dict[str, Any]]]:
     """Every entry with its facts as they were hashed."""

@@ -28,7 +28,7 @@ from support.founded import PASSWORD
 from support.hook_registration import register_for_test
 from support.one_migration import downgrade_alone
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 # -- RFC 6962 once more, straight from its text --------------------------------------------------------------

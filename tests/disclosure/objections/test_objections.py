@@ -129,7 +129,6 @@ def test_objection_is_accepted_until_just_before_midnight(d1):
 
 @pytest.mark.each_database
 @pytest.mark.fast
-@pytest.mark.database_specific
 def test_database_rejects_late_objection(d1):
     filed = file(d1)
     late = datetime.fromisoformat(OVER)
@@ -147,7 +146,6 @@ def twin_of(filed, **changed):
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("about", [0, None])
-@pytest.mark.database_specific
 def test_database_allows_one_open_objection_per_person_and_subject(d1, about):
     twin = twin_of(file(d1, about=about), code="X", number=9)
     with pytest.raises(DBAPIError, match=r"(?i)unique"), begin_write():
@@ -346,7 +344,6 @@ def test_procedural_objection_holds_all_subjects(d1, heard):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_last_second_objection_and_release_are_mutually_exclusive(d1, heard):
     d1.at(LAST)
     filed = file(d1)
@@ -903,7 +900,6 @@ def test_panel_draw_excludes_objector_and_interested_members(d1, heard):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_changes_to_objections_and_panel_votes(with_panel):
     scenario = with_panel
     scenario.do(objection_decision_actions.acknowledge, scenario.panel[0], reload_objection(scenario.made))

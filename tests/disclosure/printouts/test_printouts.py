@@ -203,7 +203,6 @@ def test_unprintable_notice_does_not_block_other_printouts(story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_stored_printout_is_immutable(story) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)

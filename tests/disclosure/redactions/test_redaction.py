@@ -552,7 +552,6 @@ REFUSED = (
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_redaction_rules(story):
     story.confirm(story.ask())
     for statement in REFUSED:

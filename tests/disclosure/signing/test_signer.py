@@ -31,7 +31,7 @@ from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def disclose(count: int = 1) -> None:

@@ -8,7 +8,7 @@ from builders.bank import Bank, Entry, csv_of, name
 from micro_projects.kernel.money import Money
 from support.plain_sql import assert_sql_rejected, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def test_payee_account_cannot_be_changed_by_sql(bank: Bank) -> None:

@@ -22,7 +22,7 @@ from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
 
-pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 @pytest.mark.fast

@@ -207,7 +207,6 @@ def test_reversed_repayment_is_excluded_when_recorded_again(bank: Bank) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_partial_repayment_or_incoming_share_match(bank: Bank) -> None:
     import_lines(
         prepare_repaid_advance(bank),

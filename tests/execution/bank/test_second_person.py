@@ -51,7 +51,6 @@ def unexplained(bank):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_explaining_large_line_needs_second_person_and_is_flagged(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)

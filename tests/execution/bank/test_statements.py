@@ -29,7 +29,7 @@ from support.statements import record_statements
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 OPENING = Money.yuan(2_000_000)
 ADVANCE = Money.yuan(-4_000)
 

@@ -150,7 +150,6 @@ def test_repaid_advance_is_exported_as_negative_expense(bank: Bank, client: Clie
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_invoice_date_and_tax_can_be_corrected_after_payment(bank: Bank) -> None:
     pages = ProjectPages(bank.paid_advance())
     day, correct = bank.today().isoformat(), "/payments/1/invoice/correct"

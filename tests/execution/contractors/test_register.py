@@ -165,7 +165,6 @@ def list_suspension_states() -> list[str]:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_cleared_contractor_can_be_suspended_for_new_false_evidence(works: Works) -> None:
     def report_false_evidence() -> None:
         works.delivered(1)
@@ -272,7 +271,6 @@ def test_written_objection_is_accepted_while_correction_is_posted(works: Works) 
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_protects_suspension_and_rejects_suspended_bidder(works: Works) -> None:
     replace_contractor(works)
     imposed = "UPDATE suspension SET state = 'imposed', begins_at = :at, ends_at = :end"

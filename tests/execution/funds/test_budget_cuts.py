@@ -97,7 +97,6 @@ def test_money_committed_before_the_confirmation_is_not_cut(works, people):
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_a_cut_gathers_money_from_all_batches_and_takes_reserves_last(works, people):
     second = open_batch(works)
     with begin_write() as now:

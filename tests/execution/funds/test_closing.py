@@ -102,7 +102,6 @@ class TestCarryOver:
         assert queries.balance(later, "brought") == ZERO
 
     @pytest.mark.each_database
-    @pytest.mark.database_specific
     def test_never_twice_never_more(self, founded: Founded, carrying: int, clock: ManualClock) -> None:
         after, later = open_later_cycle(founded, clock), open_later_cycle(founded, clock, 2028)
         db.session.rollback()
@@ -182,7 +181,6 @@ class TestClosing:
             assert client.get(f"{base}?{odd}").status_code == 200
 
     @pytest.mark.each_database
-    @pytest.mark.database_specific
     def test_nothing_is_posted_into_a_closed_month(self, works: Works) -> None:
         works.pass_days(45)
         post = (

@@ -153,7 +153,6 @@ def test_public_pages_show_freeze_from_confirmation_until_lifted(works: Works, c
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_blocks_frozen_postings_and_freeze_tampering(works: Works) -> None:
     works.born()
     number = freeze_funds(works)
@@ -185,7 +184,6 @@ def test_database_blocks_frozen_postings_and_freeze_tampering(works: Works) -> N
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_requires_two_people_to_freeze(works: Works) -> None:
     request_freeze(works)
     assert_sql_rejected("two_people", "UPDATE money_freeze SET state = 'frozen'")

@@ -24,7 +24,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 bank = test_income_reversals.bank
 
 

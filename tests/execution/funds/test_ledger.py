@@ -30,7 +30,7 @@ from support.plain_sql import sql
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 POOL, VARIATION, URGENT = Money.yuan(2_000_000), Money.yuan(100_000), Money.yuan(100_000)
 
 

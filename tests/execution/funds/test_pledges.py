@@ -27,7 +27,6 @@ from support.plain_sql import assert_sql_rejected
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.database_specific
 
 AMOUNTS = st.integers(0, 10**12).map(Money)
 

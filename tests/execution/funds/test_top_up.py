@@ -128,7 +128,6 @@ def test_top_up_is_recorded_confirmed_and_published_over_http(works: Works, clie
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_concurrent_confirmations_post_top_up_once(works: Works) -> None:
     before, number = pool(works), record_top_up(works)
     calls = [lambda: confirm(works, number)] * 2
@@ -138,7 +137,6 @@ def test_concurrent_confirmations_post_top_up_once(works: Works) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_unconfirmed_altered_or_duplicate_top_up(works: Works) -> None:
     number = record_top_up(works)
     post = (

@@ -31,7 +31,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.integration, pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
 
 def refused(code: str, action: Callable[[Any], Any]) -> str:

@@ -167,7 +167,6 @@ def test_invitation_with_too_short_quoting_period_is_refused(works: Works) -> No
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_concurrent_requote_and_opening_are_atomic(works: Works) -> None:
     """Two presses at once: the one that comes second finds the first done."""
     works.born().registered().procuring()

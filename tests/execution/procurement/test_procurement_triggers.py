@@ -10,7 +10,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def test_quotation_cannot_be_opened_early_altered_or_inserted_late(works: Works) -> None:

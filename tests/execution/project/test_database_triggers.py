@@ -8,7 +8,7 @@ from builders.projects import Works, credit
 from micro_projects.extensions import db
 from support.plain_sql import assert_sql_rejected, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 PAY = (

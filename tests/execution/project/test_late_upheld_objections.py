@@ -271,7 +271,6 @@ def test_suspension_notice_corrected_in_successor_log_takes_effect_once(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_blocks_settlement_until_latest_acceptance_notice_ends(works: Works) -> None:
     works.to_execution().verified(1, 2).accepted()
     works.pass_days(14)

@@ -18,7 +18,6 @@ pytestmark = [
     pytest.mark.founded,
     pytest.mark.each_database,
     pytest.mark.integration,
-    pytest.mark.database_specific,
 ]
 
 

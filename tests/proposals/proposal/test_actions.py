@@ -353,7 +353,6 @@ def test_withdrawing_submitted_proposal_is_disclosed(story: Story) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_proposal_history_keeps_order_of_steps_with_same_timestamp(story: Story) -> None:
     steps = page_queries.load_history(story.screened().id)
     assert len({step.at for step in steps}) == 1

@@ -24,7 +24,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
 
 def open_test_audit(works: SupervisionScenario, **more: object) -> Audit:

@@ -45,7 +45,6 @@ def assert_sql_rejected(trigger: str, statement: str) -> None:
     db.session.rollback()
 
 
-@pytest.mark.database_specific
 def test_concurrent_answers_over_different_channels_count_once(works: Works) -> None:
     works.evaluating()
     project_id, worker = works.project.id, works.as_("worker1")
@@ -113,7 +112,6 @@ def test_answers_from_unsampled_residents_are_counted_separately(works: Works) -
     )
 
 
-@pytest.mark.database_specific
 def test_database_rejects_duplicate_late_or_altered_evaluation_rows(works: Works) -> None:
     works.evaluating().answered(1)
     mark = (

@@ -27,7 +27,7 @@ from support.statements import record_statements
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 def sign_in(client: Client, login: str) -> None:

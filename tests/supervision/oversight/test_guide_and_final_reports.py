@@ -182,7 +182,6 @@ def test_final_report_is_previewed_then_published_and_immutable(works: Supervisi
         "SELECT id, 'a', 'b', 'c', state_since FROM supervisor WHERE state = 'reserve' LIMIT 1",
     ],
 )
-@pytest.mark.database_specific
 def test_database_rejects_tampering_with_final_reports(works: SupervisionScenario, statement: str) -> None:
     works.drawn()
     first = works.seated()[0]

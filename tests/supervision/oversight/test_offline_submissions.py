@@ -143,7 +143,6 @@ def test_idempotency_key_of_another_supervisor_is_refused(watched: SupervisionSc
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_ten_concurrent_submissions_create_one_visit(watched: SupervisionScenario, client) -> None:
     address = f"/supervise/{watched.code}/visit"
     bodies = [visit_payload(watched, photo1=(BytesIO(picture()), "photo.jpg")) for _ in range(10)]
@@ -236,7 +235,6 @@ def test_service_worker_is_served_uncached_and_other_scripts_are_404(
         "SELECT key, person_id, inspection_id, written_at, at FROM phone_entry",
     ],
 )
-@pytest.mark.database_specific
 def test_database_rejects_tampering_with_phone_submissions(
     watched: SupervisionScenario, client, statement: str
 ) -> None:

@@ -14,7 +14,7 @@ from builders.proposals import Story
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.refusal import Refused
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 ADDRESS = "/evidence/FT-LH/2026.zip"
 
 

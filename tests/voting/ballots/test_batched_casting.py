@@ -20,7 +20,7 @@ from micro_projects.web.transactions import begin_write
 from support.concurrency import TIMEOUT, outcome_codes, run_concurrently
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = pytest.mark.each_database
 
 
 def sent(story: VotingScenario, login: str, *chosen: str) -> BallotSubmission:

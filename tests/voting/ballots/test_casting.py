@@ -19,7 +19,7 @@ from micro_projects.web.transactions import begin_write
 from support.concurrency import TIMEOUT
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.database_specific, pytest.mark.fast]
+pytestmark = pytest.mark.fast
 
 
 def refusal_code(story: VotingScenario, login: str, *codes: str) -> str:

@@ -124,7 +124,6 @@ def test_paper_ballot_from_one_member_is_final_for_household(voting: VotingScena
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_changing_household_during_vote_gives_no_second_ballot(voting: VotingScenario) -> None:
     """Moving to another household while the vote runs gives nobody a second ballot."""
     voting.cast("resident01", voting.codes[0])

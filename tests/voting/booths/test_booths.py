@@ -381,7 +381,6 @@ def test_check_in_totals_match_booth_turnout(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_tampering_with_check_ins_and_shifts(
     voting: VotingScenario, shift: BoothShift
 ) -> None:

@@ -450,7 +450,6 @@ def test_voting_code_works_only_in_its_own_round(voting: VotingScenario, letter:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_tampering_with_voting_codes(voting: VotingScenario) -> None:
     first, second = entry_of(voting, "resident01"), entry_of(voting, "resident02")
     worker = voting.actor("worker1")

@@ -150,7 +150,6 @@ def test_letters_page_is_refused_until_all_voters_are_written(
 
 
 @pytest.mark.parametrize("step", ["open", "void"])
-@pytest.mark.database_specific
 def test_round_cannot_open_or_be_voided_until_all_voters_are_written(
     story: VotingScenario, step: str
 ) -> None:
@@ -180,7 +179,6 @@ def test_downgrade_migration_writes_pending_voters(story: VotingScenario) -> Non
     assert stored_voters() == roll
 
 
-@pytest.mark.database_specific
 def test_bulk_insert_failure_raises_sqlalchemy_error(story: VotingScenario) -> None:
     """So that a server which is lost meanwhile is told to people as one."""
     with pytest.raises(IntegrityError), begin_write():

@@ -96,7 +96,6 @@ def test_proposal_deferred_before_new_notice_gives_notice_as_reason(inside, cloc
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_ballot_listing_based_on_old_or_corrected_notice(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()

@@ -16,7 +16,7 @@ from support import papers
 from support.concurrency import TIMEOUT
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = pytest.mark.integration
 
 
 @pytest.mark.each_database

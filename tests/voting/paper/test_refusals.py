@@ -226,7 +226,6 @@ TRIGGER_CASES = {
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_tampering_with_paper_records(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=1)
     papers.to_entering(voting)
@@ -248,7 +247,6 @@ def test_database_rejects_tampering_with_paper_records(voting: VotingScenario) -
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_settled_and_blank_paper_ballots_are_counted_on_both_databases(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=0)
     papers.to_entering(voting)

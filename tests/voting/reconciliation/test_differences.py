@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import VotingScenario
 
-pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = pytest.mark.integration
 
 
 def disclosed(story: VotingScenario, kind: str) -> list[dict[str, object]]:

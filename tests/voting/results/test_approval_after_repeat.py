@@ -70,7 +70,6 @@ def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: VotingS
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_approval_based_on_void_rounds_notice(year: VotingScenario) -> None:
     code = selected_anew(year)
     for state in ("approved", "refused"):

@@ -79,7 +79,6 @@ def test_sample_population_matches_voter_marks_committed_at_closing(closed: Voti
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_voter_lookup_handles_ninety_thousand_ids(voting: VotingScenario) -> None:
     """No database takes so many values in one statement."""
     first, last = sorted(

@@ -20,7 +20,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def sign_in(client: Client, login: str) -> int:

@@ -37,7 +37,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import record_statements
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MANY = 1100
 
 

@@ -206,7 +206,6 @@ def test_committee_with_under_five_voters_refers_item_to_council(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_committee_limits(council: Council, waiting: FakeAgendaSource) -> None:
     drafted = draft(council)
     with pytest.raises(Exception, match="committee_by_motion"), begin_write():

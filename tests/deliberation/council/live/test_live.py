@@ -246,7 +246,6 @@ def test_live_state_cache_keeps_only_recent_sessions(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_requires_live_state_version_to_increase(
     council: Council, waiting: FakeAgendaSource
 ) -> None:

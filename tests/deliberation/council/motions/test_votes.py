@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
+pytestmark = pytest.mark.founded
 
 
 @contextmanager

@@ -90,7 +90,6 @@ def test_observers_are_seated_in_sign_up_order_with_waiting_list(two_seats: Coun
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_concurrent_observers_cannot_both_take_last_seat(two_seats: Council) -> None:
     council = two_seats
     people = [council.as_(f"resident{n:02d}") for n in range(1, 7)]

@@ -196,7 +196,6 @@ def test_result_adoption_allows_no_recusal_or_challenge(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_recusal_rules(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     args = (council.session, council.item(), council.member(2).id, "他是店主")

@@ -299,7 +299,6 @@ def test_company_can_be_declared_under_any_kind_of_interest(council: Council, ki
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_seat_rules(council: Council) -> None:
     place = council.founded.place()
     for sql, name in (

@@ -27,7 +27,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 registry.load_models()
 ENDED = ("secret_sealed", "secret_slip", "secret_vote")
 

@@ -140,7 +140,6 @@ def test_session_cannot_open_before_start_time(council: Council, waiting: FakeAg
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_the_database_opens_no_session_without_a_count(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
@@ -337,7 +336,6 @@ def test_recusal_after_voting_removes_members_vote(council: Council, waiting: Fa
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_the_database_takes_no_vote_of_the_recused_or_absent(
     council: Council, waiting: FakeAgendaSource
 ) -> None:
@@ -371,7 +369,6 @@ def test_the_database_takes_no_vote_of_the_recused_or_absent(
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_rejects_manually_entered_result(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
@@ -780,7 +777,6 @@ def test_draw_seed_source_is_announced_in_advance(ended: Council) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_drafted_minutes_never_change(ended: Council) -> None:
     with pytest.raises(Exception, match="minutes_fixed"), begin_write():
         db.session.execute(text("UPDATE minutes SET paragraphs = '[]'"))

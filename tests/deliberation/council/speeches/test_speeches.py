@@ -246,7 +246,6 @@ def test_speaking_order_counts_other_sessions_of_cycle(open_item: Council) -> No
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_database_enforces_speaking_rules(open_item: Council) -> None:
     council = open_item
     first, second = ask(council, 1), ask(council, 2)

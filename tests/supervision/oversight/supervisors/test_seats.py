@@ -49,7 +49,6 @@ def test_volunteer_at_project_limit_is_refused(works: SupervisionScenario) -> No
 
 
 @pytest.mark.each_database
-@pytest.mark.database_specific
 def test_candidate_who_reaches_project_limit_during_draw_is_not_seated(works: SupervisionScenario) -> None:
     works.called()
     draw = works.prepared()
