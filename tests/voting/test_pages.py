@@ -148,7 +148,8 @@ def test_result_page_and_exports_match_cast_ballots(client: Client, voting: Voti
     voting.close()
     text = page(client, f"/rounds/{code}/result")
     assert "2 个项目入选" in text
-    assert "<p>入选：" in text.partition("长者饭堂</a></h3>")[2].partition("</li>")[0]
+    row = text.partition("长者饭堂</a></h3>")[2].partition("</li>")[0]
+    assert ("入选</strong>" in row, "未入选" in row) == (True, False)
     assert "最低要求为 5 票，尚差 2 票" in text
     csv = page(client, f"/rounds/{code}/records.csv")
     plain: Counter[str] = Counter()
