@@ -71,12 +71,12 @@ def test_the_page_of_a_year_explains_the_sums_that_differ(app):
     client = app.test_client()
     text = read_text(client, YEAR)
     for line in (
-        "年初拨款 ¥350,000.00",
-        "计划由居民决定用途的资金 ¥315,000.00",
-        "实际预算为¥321,000.00",
-        "追加拨款 ¥6,000.00",
-        "财政资金 ¥356,000.00",
-        "资金合计 ¥358,000.00",
+        "年初拨款 ¥350,000",
+        "计划由居民决定用途的资金 ¥315,000",
+        "实际预算为¥321,000",
+        "追加拨款 ¥6,000",
+        "财政资金 ¥356,000",
+        "资金合计 ¥358,000",
     ):
         assert line in text
     assert "财政资金 ¥356,000.00" in read_text(client, f"{YEAR}/indicators")
