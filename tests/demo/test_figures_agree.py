@@ -78,7 +78,7 @@ def test_the_page_of_a_year_explains_the_sums_that_differ(app):
         "财政资金 ¥356,000",
         "资金合计 ¥358,000",
     ):
-        assert line in text
+        assert re.search(f"{line}(?![.,0-9])", text), line
     assert "财政资金 ¥356,000.00" in read_text(client, f"{YEAR}/indicators")
     assert read_export(client, "rounds")[0]["budget_cny"] == "321000.00"
     result = client.get("/rounds/FT-LH-2025-R1/result").text
