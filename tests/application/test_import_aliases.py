@@ -3,7 +3,11 @@
 import ast
 from collections import defaultdict
 
+import pytest
+
 from support.code import ROOT, files, parsed
+
+pytestmark = pytest.mark.integration
 
 
 def list_module_aliases():

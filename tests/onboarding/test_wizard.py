@@ -21,8 +21,6 @@ from micro_projects.onboarding import setup_code
 from micro_projects.web import sole_community
 from micro_projects.web.i18n.messages import build_message, format_message
 
-pytestmark = pytest.mark.fast
-
 ANSWERS = COMMUNITY | PEOPLE | {"step": "3", "login": "admin", "password": PASSWORD}
 RESIDENT = {"name": "郑居民", "household": "5栋101", "adult": "y"}
 
@@ -33,6 +31,7 @@ def count_residents(app):
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_wizard_creates_one_community_and_no_district(app, client):
     admin = run_wizard(app, features="mediation")
     with app.app_context():
@@ -74,6 +73,7 @@ def test_first_window_is_short_only_under_the_simplified_procedure(app, preset, 
     assert page.form(names=frozenset({"pool"})).values["proposing_to"] == [cut_off]
 
 
+@pytest.mark.fast
 def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
     assert client.post("/start/community", data=ANSWERS).status_code == 403
     client.post("/start", data={"code": setup_code.new_code()})

@@ -21,7 +21,7 @@ from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.supervision.evaluations import integrity, queries
 from micro_projects.web.transactions import begin_write
 
-pytestmark = [pytest.mark.founded, pytest.mark.fast]
+pytestmark = pytest.mark.founded
 
 
 def disclosed_facts(kind: str) -> list[dict[str, Any]]:
@@ -77,6 +77,7 @@ def test_one_public_number_draws_all_evaluations_of_the_month(works: Works) -> N
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_evaluation_closes_project_and_publishes_confidence_interval(works: Works) -> None:
     works.evaluating().answered(9, 3, mark=4)
     works.pass_days(8)

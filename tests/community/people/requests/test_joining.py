@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 from micro_projects.supervision.audits.flags import audit_trail_queries
 
-pytestmark = pytest.mark.fast
+pytestmark = pytest.mark.essential  # most of these guard who gets an account
 
 WAITING = f"/c/{PLACE}/requests"
 CONFIRM = f"/c/{PLACE}/admissions/confirm"
@@ -57,6 +57,7 @@ def list_choices(page):
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_confirmed_phone_is_signed_in_and_returns_to_its_page(app, staff):
     browser, line = apply(app, "刘芳", "六号楼302室", "/register?next=/help")
     assert not is_signed_in(browser)
@@ -126,6 +127,7 @@ def test_form_answers_alike_whoever_is_listed_and_staff_pages_hold_no_number(app
     assert main_texts[0] == main_texts[1]
 
 
+@pytest.mark.fast
 def test_a_line_is_ticked_only_if_its_number_and_whole_name_fit(app, staff):
     _, line = apply(app, "张明", "5栋101")
     number = line[-6:]
