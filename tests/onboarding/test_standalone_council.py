@@ -144,7 +144,7 @@ def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, cloc
                 re.findall(r'<a [^>]*href="(/[^"#?.]*)"', browser.get(start).text), browser
             )
     texts = {url: browser.client.get(url).text for url, browser in pages.items()}
-    assert "居民议事会发布" in resident.get(f"/notices/{CYCLE}-D1").text
+    assert "居民议事会</p>" in resident.get(f"/notices/{CYCLE}-D1").text
     # The policies keep their wording, which identifies the version that people accepted.
     assert {url for url, text in texts.items() if re.search("(?<!新)窗口|一个部门", text)} <= {
         "/privacy",
