@@ -14,9 +14,7 @@ from support.code import ROOT
 from support.founded import PASSWORD
 
 WARNING = "试用网站，请勿发给居民"
-OFFERS_LINK = re.compile(
-    r"\bbase_url\b|_external=|group-message|\b(square|join_code)(\|safe)? }}|请扫码"
-)
+OFFERS_LINK = re.compile(r"\bbase_url\b|_external=|group-message|\b(square|join_code)(\|safe)? }}|请扫码")
 NOT_FOR_RESIDENTS = {"_parts/sharing.html", "_frame/wrong_host.html"}  # a hidden link preview; an error page
 
 

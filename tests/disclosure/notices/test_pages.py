@@ -287,7 +287,8 @@ def test_notice_list_filters_by_batch_and_kind(story, client):
 
     def list_codes(query):
         return re.findall(
-            r'(?:"row-head"|<h3)[^>]*><a href="/notices/([^"]+)"', client.get(f"/c/FT-LH/notices?{query}").text
+            r'(?:"row-head"|<h3)[^>]*><a href="/notices/([^"]+)"',
+            client.get(f"/c/FT-LH/notices?{query}").text,
         )
 
     assert list_codes("kind=D1") == [code]

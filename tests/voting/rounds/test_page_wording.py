@@ -190,10 +190,7 @@ def test_round_without_web_channel_refuses_web_ballots(
         assert (answer.status_code, "这张选票未被计入" in answer.text) == (403, True)
     assert queries.turnout(story.round.id) == {}
     pages = (*FRONT, own, f"{own}/vote")
-    assert pages_containing(client, "请到社区服务窗口投票") == list(FRONT)
-    detailed = pages[2:]  # the home and community pages give only the headline, and a link to the round
-    assert pages_containing(client, f'href="{own}"') == list(FRONT)
-    assert pages_containing(client, "带身份证到社区服务窗口领取纸质选票", detailed) == list(detailed)
+    assert pages_containing(client, "带身份证到社区服务窗口领取纸质选票", pages) == list(pages)
     assert (
         pages_containing(client, f'href="{own}/vote"', (*pages, "/desk", "/letters", f"{own}/recorded")) == []
     )

@@ -18,8 +18,8 @@ _ENDS_IN_DOOR = re.compile("[^0-9][0-9]{3,4}$")
 _CHINESE_WORD = re.compile(r"[^\W\d_A-Za-z]{2,}")
 _MENTION = re.compile(r"(?<!\S)@\S+")
 _COMMON_WORDS = re.compile(
-    "业主|[住租]户|我是|本人|姓名|报名|加入|申请|接龙|单元|[栋幢座号楼室]|[0-9]"
-)  # zh only
+    "业主|[住租]户|我是|本人|姓名|报名|加入|申请|接龙|单元|[栋幢座号楼室]|[0-9]"  # zh only
+)
 _LONGEST_NAME = 6
 
 
