@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from lxml import html
 
 from builders.problem_reports import Neighbourhood
 from builders.visitors import Visits
@@ -92,5 +93,12 @@ def test_counter_hides_self_submitted_reports(here: Neighbourhood, visits: Visit
 
 def test_grid_worker_is_not_shown_counter_link(here: Neighbourhood) -> None:
     visits = Visits(here.app, here.clock)
-    led = ['href="/counter"' in visits.opens(who, "/").html for who in ("resident40", "worker1")]
-    assert led == [False, True]
+
+    def is_offered(who: str) -> bool:
+        """Look on the first page of each entry of the staff menu, which has the entry's tabs."""
+        entries = html.fromstring(visits.opens(who, "/desk").html).xpath("//nav[@class='nav']//a/@href")
+        return any(
+            'href="/counter"' in visits.browser(who).get(url, follow_redirects=True).text for url in entries
+        )
+
+    assert [is_offered(who) for who in ("resident40", "worker1")] == [False, True]
