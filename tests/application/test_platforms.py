@@ -8,6 +8,8 @@ import pytest
 
 from support.code import ROOT
 
+pytestmark = pytest.mark.integration
+
 AS_WINDOWS = """
 import runpy, shutil, subprocess, sys
 import micro_projects.cli.main

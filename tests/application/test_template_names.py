@@ -8,7 +8,7 @@ from jinja2 import nodes
 from support import code
 from support.code import ROOT
 
-pytestmark = pytest.mark.fast
+pytestmark = pytest.mark.integration
 
 JINJAS = {"caller", "loop", "super"}
 
