@@ -24,7 +24,11 @@ _PRINTED_CODE = re.compile(r"\b[0-9A-Z]{4} [0-9A-Z]{4} [0-9A-Z]{4}\b")
 _COUPLES = {RESIDENTS[8]: RESIDENTS[7], RESIDENTS[10]: RESIDENTS[9]}
 """Who shares a flat and a phone with whom."""
 _WITH_PASSWORD = (RESIDENTS[0], *RESIDENTS[-3:])
-_NICKNAMES = ("幸福花开 ", "{flat}{name} ", "Amy", "", "{name} ", "🌸平安是福 ")
+_NICKNAMES = (
+    *("幸福花开 ", "{flat}{name} ", "Amy", "", "{name} ", "🌸平安是福 "),
+    *("海阔天空 ", "{flat}{name} ", "Tom", "", "{name} ", "🍀知足常乐 "),
+)
+"""One for each phone, because a nickname that posts for several flats is not ticked."""
 
 
 class _Sharer(Player):
