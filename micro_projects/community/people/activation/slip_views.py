@@ -146,12 +146,8 @@ def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
     waiting = [
         official.person_id for official in officials if not (official.slip_until or official.undelivered)
     ]
-    # A volunteer's public name is masked, yet the community's own administrator must hand them the slip.
-    is_local = place.level == "community" and place.path in get_actor().paths("admin")
-    shown_ids = [official.person_id for official in officials[: activation_rules.NAMED]]
     return render_template(
         "community/people/activation/slips.html",
-        full_names=queries.secrets(shown_ids, "name") if is_local else {},
         place=place,
         officials=officials,
         max_rows=activation_rules.NAMED,

@@ -99,7 +99,6 @@ def test_new_supervisor_is_told_to_fetch_a_slip_and_the_administrator_has_a_task
         )
     assert "请向管理员领取激活单" in phone.get(f"/c/{PLACE}").text
     assert "1位任职人员尚无账号" in admin.get("/desk").text
-    assert "何苗" in admin.get(f"/people/{PLACE}/slips").text
 
 
 def test_call_of_a_late_batch_states_no_dates_that_have_passed(app, clock):
