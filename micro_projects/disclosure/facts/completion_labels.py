@@ -10,6 +10,8 @@ LABELS = {
     "days_late": N_("逾期天数"),
     "defect": N_("未修复的缺陷"),
     "disagreements": N_("不同意见"),
+    "done_on": N_("实际完成日期"),
+    "entered_on": N_("录入日期"),
     "fault": N_("责任方"),
     "faults": N_("不合格情况"),
     "how": N_("办结方式"),

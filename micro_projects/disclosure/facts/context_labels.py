@@ -153,8 +153,8 @@ COLUMNS: Mapping[str, tuple[str, ...]] = {
     "notice.E1": ("contractor", "fen", "reason", "quotations", "independent"),
     "notice.E2": ("month", "percent", "paid_this_month", "paid", "as_of"),
     "notice.E4": (
-        *("contracted", "supplements", "days_late", "penalty", "paid", "retention", "owed", "remainder"),
-        *("signing_savings", "reply", "text"),
+        *("contracted", "supplements", "done_on", "entered_on", "days_late", "penalty", "paid", "retention"),
+        *("owed", "remainder", "signing_savings", "reply", "text"),
     ),
     "notice.E5": (
         *("number", "asked", "answers", "yes", "satisfaction", "share_low", "share_high", "solved_from"),

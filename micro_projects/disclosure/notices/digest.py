@@ -23,7 +23,7 @@ _KEY_FACTS = {
     "D3": ("differences",),
     "E1": ("reason", "method", "quotations", "independent", "tied", "winner_written_off"),
     "E2": ("month", "paid", "late"),
-    "E3": ("reason", "days_late"),
+    "E3": ("reason", "done_on", "entered_on", "days_late"),
     "E4": (
         "contracted",
         "supplements",

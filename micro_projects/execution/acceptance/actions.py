@@ -19,7 +19,7 @@ from micro_projects.execution.acceptance.queries import find_skip_reasons
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.project import parties, queries, refusals, rules, task_actions
+from micro_projects.execution.project import parties, queries, real_days, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import (
     disclose,
@@ -107,6 +107,9 @@ def request_acceptance(
         acceptance.participants_asked, acceptance.participants_satisfied = feedback
     _create_checklist(project, acceptance, now)
     task_actions.complete_task(project, "request_acceptance", now)
+    if with_delivery:
+        delivery = queries.milestone(project.id, 1)
+        real_days.store_day(project, delivery, delivery.done_at)
     _ask_to_cosign(project, now)
     message = build_message(REQUESTED, code=project.code, title=project.title)
     disclose(project, "acceptance_requested", message, now, {"number": acceptance.number})
@@ -242,6 +245,7 @@ def _post_acceptance_notice(
         "days_late": 0
         if project.purchase
         else settlement_queries.delay(parties.contract_in_force(project), now).days,
+        **settlement_queries.build_completion_facts(parties.contract_in_force(project), now),
         "in_use_on": acceptance.in_use_on.isoformat(),
         "maintainer": acceptance.maintainer,
         "number": acceptance.number,

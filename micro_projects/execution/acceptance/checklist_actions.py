@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
@@ -20,6 +20,7 @@ from micro_projects.execution.project import (
     award_queries,
     parties,
     queries,
+    real_days,
     refusals,
     task_actions,
 )
@@ -30,10 +31,12 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
 from micro_projects.execution.project.step_rules import require_other_person
 from micro_projects.execution.services_and_goods.rules import SKIP_REASON_NEEDED
+from micro_projects.execution.settlement.queries import build_completion_facts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 RECTIFY = N_("项目%(code)s“%(title)s”验收有%(count)d项不合格，要整改：%(items)s。")
@@ -151,14 +154,25 @@ def fault_of_objection(
 
 
 def report_rectified(
-    by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
+    by: Actor,
+    project: Project,
+    number: int,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+    *,
+    done_on: date | None = None,
 ) -> CheckItem:
     """Report a failed checklist item as rectified (contractor), ask the supervisors to reinspect and return it."""
     permit(by, "project.mend_item", project.place_id, project.path)
-    parties.require_contractor(by, project)
+    contract = parties.require_contractor(by, project)
     item = acceptance_queries.item(_require_current_acceptance(project).id, number)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
     _record_item_event(by, project, item, kind="answered", text=text, file_id=file_id, now=now)
+    # The fault may have been entered late too, so only the delivery sets a limit.
+    delivered_at = max(row.completed_at or contract.at for row in queries.milestones(contract.id))
+    first = max(delivered_at, item.done_at or delivered_at).astimezone(ZONE).date()
+    real_days.store_day(project, item, real_days.validate_day(done_on, first, now))
     task_actions.complete_task(project, "rectify", now, item.id)
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
@@ -252,7 +266,8 @@ def _advance_acceptance(
     if project.state == "rectifying":
         apply_transition(project, MACHINE, "rectified", by=by, at=now)
         message = build_message(RECTIFIED, code=project.code, title=project.title)
-        disclose(project, "rectified", message, now, {"number": acceptance.number})
+        days = build_completion_facts(parties.contract_in_force(project), now)
+        disclose(project, "rectified", message, now, {"number": acceptance.number, **days})
 
 
 def _disclose_faults(

@@ -15,6 +15,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.acceptance.models import CheckItem
+from micro_projects.execution.project.forms import RealDay
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -45,7 +46,7 @@ def build_checklist_form(items: Sequence[CheckItem], *, with_reason: bool = Fals
             [at_most(200), reject_personal_numbers],
             description=_l("仅在选择“不适用”时填写，内容将公开。"),
         )
-    return type("Ticks", (Form,), fields)()
+    return type("Ticks", (RealDay,), fields)()
 
 
 def ticked(form: Any) -> dict[int, str]:
@@ -98,7 +99,7 @@ class FaultForm(RejectForm):
     number = None
 
 
-class RectificationForm(Form):
+class RectificationForm(RealDay):
     """The contractor's form for reporting how an item was rectified."""
 
     text = TextAreaField(
@@ -110,7 +111,7 @@ class RectificationForm(Form):
     alt = AltField(of="photo")
 
 
-class ReinspectionForm(Form):
+class ReinspectionForm(RealDay):
     """A supervisor's form for the result of reinspecting a rectified item."""
 
     passed = RadioField(

@@ -81,6 +81,8 @@ class CheckItem(HasState, Base):
     """Whether a photo is required when the item fails and when it is rectified."""
     due_at: Mapped[datetime | None]
     """The contractor's deadline to rectify the item after it failed."""
+    done_at: Mapped[datetime | None] = mapped_column(default=None)
+    """The end of the day on which it was really last rectified, if that was before this was reported."""
 
 
 class CheckItemEvent(Base):

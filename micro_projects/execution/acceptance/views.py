@@ -28,7 +28,7 @@ from micro_projects.execution.acceptance.forms import (
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.project import page_queries, parties, queries, refusals
+from micro_projects.execution.project import page_queries, parties, queries, real_days, refusals
 from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
@@ -146,6 +146,9 @@ def cosign(code: str) -> ResponseReturnValue:
     form = build_checklist_form(
         [item for item in items if item.state == "waiting"], with_reason=project.by_kind
     )
+    delivery = queries.milestone(project.id, 1)
+    is_unchecked = delivery.state == "delivered" and any(item.state == "waiting" for item in items)
+    form.ask_to_confirm(delivery.done_at if is_unchecked and not project.purchase else None)
     results = ticked(form)
     failed = [number for number, kind in results.items() if kind == "failed"]
     passed = {number: kind for number, kind in results.items() if kind != "failed"}
@@ -162,6 +165,7 @@ def cosign(code: str) -> ResponseReturnValue:
         """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
+        real_days.confirm_day(get_actor(), project, delivery, form.data.get("done_on"), at)
         checklist_actions.tick(get_actor(), project, passed, at, form.data.get("reason") or "")
 
     return handle_project_form(
@@ -216,6 +220,7 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
     form = ReinspectionForm()
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     history = acceptance_queries.history(item.id)
+    form.ask_to_confirm(item.done_at)
     if item.pictured:
         form.photo.description = _("如仍不合格，须附照片，照片将公开。")
     record_version(f"{item.id} {len(history)}")
@@ -224,6 +229,7 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
         """Pass or fail the checklist item, unless its history changed after the page was loaded."""
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _read_fault(project, form, at)
+        real_days.confirm_day(get_actor(), project, item, form.data.get("done_on"), at)
         if form.passed.data == "yes":
             checklist_actions.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
         else:
@@ -252,12 +258,14 @@ def mend_item(code: str, number: int) -> ResponseReturnValue:
     project = queries.project(code)
     parties.require_contractor(get_actor(), project)
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
-    form = asking_for_photo(RectificationForm(), item)
+    form = asking_for_photo(RectificationForm(done_on=now().astimezone(ZONE).date()), item)
 
     def report_rectified(at: datetime) -> None:
         """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-        checklist_actions.report_rectified(get_actor(), project, number, form.text.data or "", photo, at)
+        checklist_actions.report_rectified(
+            get_actor(), project, number, form.text.data or "", photo, at, done_on=form.done_on.data
+        )
 
     return handle_project_form(
         project,

@@ -92,7 +92,8 @@ def _is_during_contract(at: Any) -> Any:
 
 def _is_task_late() -> Any:
     """Return a SQL condition for late tasks. A pause clears a task's deadline but not its overdue mark."""
-    return or_(ProjectTask.met_at > ProjectTask.due_at, ProjectTask.overdue_at.is_not(None))
+    was_overdue = ProjectTask.overdue_at.is_not(None) & ProjectTask.done_at.is_(None)
+    return or_(func.coalesce(ProjectTask.done_at, ProjectTask.met_at) > ProjectTask.due_at, was_overdue)
 
 
 def _select_task_count() -> Select[Any]:

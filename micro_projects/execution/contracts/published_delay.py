@@ -54,9 +54,9 @@ class PublishedDelay(Correctable):
         published = self._load_milestone_delays()
         for row in project_queries.milestones(self.contract.id):
             name = f"milestones-{row.number - 1}-days_late"
-            if row.delivered_at and name in published:
+            if row.completed_at and name in published:
                 field = Field(name, DAYS_LATE, "count", published[name], row.title, derived=True)
-                figures.append((field, count_days_late(row.due_on, row.delivered_at)))
+                figures.append((field, count_days_late(row.due_on, row.completed_at)))
         return [(field, days) for field, days in figures if field.value != days]
 
     def _load_milestone_delays(self) -> dict[str, int]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import select
 
@@ -27,6 +27,7 @@ from micro_projects.execution.project import (
     deadline_actions,
     parties,
     queries,
+    real_days,
     refusals,
     rules,
     task_actions,
@@ -88,10 +89,12 @@ def deliver(
     lines: Sequence[DeliveredItem] = (),
     *,
     for_acceptance: bool = False,
+    done_on: date | None = None,
 ) -> Evidence:
     """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence.
 
     `lines` are the sessions of a service or the delivered goods. With `for_acceptance`, the caller requests it next.
+    `done_on` is the real day: by default that of the last line, or else today.
     """
     permit(by, "project.deliver", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
@@ -99,6 +102,7 @@ def deliver(
     was_authorised = urgent_rules.is_before_stop(milestone.due_on, project.stopped_at, ZONE)
     require(project.purchase or was_authorised, urgent_rules.STOPPED)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
+    real_days.store_day(project, milestone, _find_real_day(contract, milestone, lines, done_on, now))
     milestone.delivered_at = now
     milestone.delivered_by = by.id
     milestone.inspected_at = milestone.inspected_by = None
@@ -111,8 +115,7 @@ def deliver(
     message = build_message(SUBMITTED, code=project.code, title=project.title, milestone=milestone.title)
     if project.purchase:
         message = build_message(_PURCHASE_SUBMITTED, code=project.code, title=project.title)
-    facts = {"days_late": count_days_late(milestone.due_on, now), "milestone": milestone.number}
-    disclose(project, "milestone_submitted", message, now, facts)
+    disclose(project, "milestone_submitted", message, now, _build_timing_facts(milestone, now))
     if project.paperwork != "works":
         record_lines(project, contract, evidence, lines, now)
     if project.purchase or for_acceptance:  # inspected together with the acceptance checklist
@@ -126,6 +129,27 @@ def deliver(
         parties.supervisors(project), message, _build_step_url(project, milestone, "inspect"), now
     )
     return evidence
+
+
+def _find_real_day(
+    contract: Contract, milestone: Milestone, lines: Sequence[DeliveredItem], day: date | None, now: datetime
+) -> datetime | None:
+    """Return the end of a delivery's real day, unless that is today. Rework never predates what was returned."""
+    returned_at = milestone.completed_at
+    first = returned_at.astimezone(ZONE).date() if returned_at else contract.signed_on
+    last_line = max((line.delivered_on for line in lines), default=None)
+    if last_line and last_line <= now.astimezone(ZONE).date() and (not returned_at or last_line > first):
+        first = last_line
+        day = day or last_line
+    return real_days.validate_day(day, first, now)
+
+
+def _build_timing_facts(milestone: Milestone, now: datetime) -> dict[str, int | str]:
+    return {
+        "days_late": count_days_late(milestone.due_on, milestone.completed_at or now),
+        "milestone": milestone.number,
+        **real_days.build_day_facts(milestone.done_at, milestone.delivered_at),
+    }
 
 
 def inspect(
@@ -216,7 +240,8 @@ def verify(
     notify_payment_available(project, milestone, now)
     if queries.progress(milestone.contract_id) == 100:  # only now can acceptance be requested
         for task in queries.list_open_tasks(project.id):
-            if task.what == "request_acceptance" and task.due_at and not task.overdue_at:
+            was_in_time = task.due_at and milestone.done_at and milestone.done_at < task.due_at
+            if task.what == "request_acceptance" and task.due_at and (was_in_time or not task.overdue_at):
                 deadline_actions.restart_deadline(by, project, task, now)
 
 
@@ -239,8 +264,7 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     if project.purchase:
         message = build_message(_PURCHASE_DONE, code=project.code, title=project.title)
     facts = {
-        "days_late": count_days_late(milestone.due_on, milestone.delivered_at or now),
-        "milestone": milestone.number,
+        **_build_timing_facts(milestone, now),
         "percent": percent,
         "weight": milestone.weight,
         **milestone_queries.fingerprints(milestone.id),
@@ -284,7 +308,7 @@ def _return_for_rework(
     If `untrue` (the evidence was false), the contractor is also put up for suspension from quoting.
     """
     apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
-    waited = now.astimezone(ZONE).date() - (milestone.delivered_at or now).astimezone(ZONE).date()
+    waited = now.astimezone(ZONE).date() - (milestone.completed_at or now).astimezone(ZONE).date()
     due = deadline_actions.move_milestone(project, milestone, milestone.due_on + waited)
     task_actions.open_task(
         project,

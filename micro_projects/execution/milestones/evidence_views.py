@@ -15,7 +15,7 @@ from micro_projects.execution.milestones import actions, evidence_actions
 from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
-from micro_projects.execution.project.forms import Deliver, EvidenceForm
+from micro_projects.execution.project.forms import DeliverMilestone, EvidenceForm
 from micro_projects.execution.services_and_goods.forms import MAX_ROWS, DeliverLines, DeliverService
 from micro_projects.execution.services_and_goods.sign_in_sheets import attach_sheets, require_not_sheet
 from micro_projects.kernel.refusal import Refused
@@ -23,6 +23,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.preview import REMOVAL_IS_FINAL, ask_first
 from micro_projects.web.transactions import begin_create, begin_write
@@ -36,9 +37,11 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
     require_project_permission(project, "project.deliver")
     held = delivery_record.suggest_lines(project, now())
     is_final = actions.goes_to_acceptance(get_actor(), project)
-    form: Deliver
+    form: DeliverMilestone
     if project.paperwork == "works":
-        form = Deliver(text=delivery_record.summarise_attendance(held))
+        form = DeliverMilestone(
+            text=delivery_record.summarise_attendance(held), done_on=now().astimezone(ZONE).date()
+        )
     elif project.paperwork == "service" and is_final:
         feedback = delivery_record.suggest_feedback(project, now())
         form = DeliverService("service", lines=held[:MAX_ROWS], data=feedback)
@@ -54,7 +57,9 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
         by = get_actor()
         text = form.text.data or ""
         for_acceptance = is_final and actions.goes_to_acceptance(by, project)  # again, under the lock
-        actions.deliver(by, project, milestone, text, at, lines, for_acceptance=for_acceptance)
+        actions.deliver(
+            by, project, milestone, text, at, lines, for_acceptance=for_acceptance, done_on=form.done_on.data
+        )
         if for_acceptance:
             answers = form.read_feedback() if isinstance(form, DeliverService) else None
             request_acceptance(by, project, text, at, feedback=answers, with_delivery=True)

@@ -82,6 +82,13 @@ class Milestone(HasState, Base):
     inspected_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     verified_at: Mapped[datetime | None]
     verified_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    done_at: Mapped[datetime | None] = mapped_column(default=None)
+    """The end of the day on which it was really finished, if that was before it was submitted."""
+
+    @property
+    def completed_at(self) -> datetime | None:
+        """When the work of the latest submission was finished. Delay counts up to here."""
+        return self.done_at or self.delivered_at
 
 
 class Evidence(Base):

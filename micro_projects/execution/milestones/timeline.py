@@ -57,7 +57,7 @@ class TimelineRow(NamedTuple):
     @property
     def was_submitted_in_time(self) -> bool:
         """Whether the contractor's latest submission met the due date."""
-        at = self.milestone.delivered_at
+        at = self.milestone.completed_at
         return at is not None and not count_days_late(self.milestone.due_on, at)
 
 
@@ -81,9 +81,9 @@ def plan(
     """
     today = now.astimezone(ZONE).date()
     delivered_on = {
-        milestone.id: milestone.delivered_at.astimezone(ZONE).date()
+        milestone.id: milestone.completed_at.astimezone(ZONE).date()
         for milestone in milestones
-        if milestone.delivered_at and milestone.state in (*SUBMITTED, "verified")
+        if milestone.completed_at and milestone.state in (*SUBMITTED, "verified")
     }
     running = any(milestone.state in ("planned", "delivered", "inspected") for milestone in milestones)
     days = [

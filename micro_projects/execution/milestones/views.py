@@ -22,7 +22,7 @@ from micro_projects.execution.milestones import actions, timeline
 from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.milestones.queries import AttachedFile
-from micro_projects.execution.project import page_queries, queries, refusals, rules
+from micro_projects.execution.project import page_queries, queries, real_days, refusals, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.form_handling import (
     attach_project_file,
@@ -152,6 +152,8 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
     project = queries.project(code)
     form = Inspect() if step == "inspect" else Check()
     milestone_row = queries.milestone(project.id, number)
+    if isinstance(form, Inspect):
+        form.ask_to_confirm(milestone_row.done_at)
     record_version(milestone_queries.count_submissions(milestone_row.id))
     history = milestone_queries.history(milestone_row.id)
 
@@ -165,6 +167,7 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
             actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
             return
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
+        real_days.confirm_day(get_actor(), project, milestone_row, form.data.get("done_on"), at)
         actions.inspect(get_actor(), project, milestone_row, *arguments, photo, untrue=form.untrue.data)
 
     title = _("查验节点“%(title)s”") if step == "inspect" else _("核实节点“%(title)s”")

@@ -224,6 +224,23 @@ class EvidenceForm(Form):
     )
 
 
+class RealDay(Form):
+    """The day on which work was really finished, as entered with the work or confirmed by its inspector."""
+
+    done_on = DateField(
+        _l("实际完成日期"), [Optional()], description=_l("是否逾期按此日期计算，录入日期将一并公开。")
+    )
+
+    def ask_to_confirm(self, done_at: datetime | None) -> None:
+        """Offer an earlier day for confirmation, or drop the field if there is none."""
+        if done_at is None:
+            del self.done_on
+            return
+        self.done_on.description = _l("此日期为事后补录，影响逾期天数。提交即为确认；如实际更晚，请改正。")
+        if not self.done_on.raw_data:
+            self.done_on.data = done_at.astimezone(ZONE).date()
+
+
 class Deliver(Form):
     """The contractor's description of a completed milestone."""
 
@@ -232,6 +249,10 @@ class Deliver(Form):
         [required(), at_most(1000), reject_personal_numbers],
         description=_l("此项内容将公开。"),
     )
+
+
+class DeliverMilestone(Deliver, RealDay):
+    """A completed milestone with its real day."""
 
 
 class Check(Form):
@@ -258,7 +279,7 @@ class Check(Form):
             raise ValidationError(_l("如材料造假，请在上方选择“不合格，退回”；否则请取消勾选。"))
 
 
-class Inspect(Check):
+class Inspect(Check, RealDay):
     """A supervisor's milestone inspection, with an optional site photo."""
 
     photo = PhotoField(_l("现场照片"))

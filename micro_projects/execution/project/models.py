@@ -118,6 +118,8 @@ class ProjectTask(Base):
     """The first deadline that passed before `due_at` was extended."""
     held_at: Mapped[datetime | None] = mapped_column(default=None)
     """Since when it has had no deadline, because nobody could do it."""
+    done_at: Mapped[datetime | None] = mapped_column(default=None)
+    """The end of the day on which the work was really done, if that was before `met_at`."""
 
 
 enforce_transitions("project", MACHINE)

@@ -146,6 +146,7 @@ class ClaimReceipts(Form):
 class RecordPurchase(DeliverLines, ClaimReceipts):
     """What was bought, with photos and receipts."""
 
+    done_on = None
     photo1 = EvidenceField(
         _l("现场照片"), [required()], description=_l("照片将公开，请避免拍到他人面部和门牌。")
     )

@@ -19,7 +19,7 @@ from wtforms import (
 from wtforms.validators import InputRequired, NumberRange
 
 from micro_projects.community.files.forms import UploadField
-from micro_projects.execution.project.forms import Accept, Deliver
+from micro_projects.execution.project.forms import Accept, Deliver, DeliverMilestone
 from micro_projects.execution.services_and_goods.rules import LINE_LABELS, DeliveredItem, Feedback
 from micro_projects.web.forms import (
     Form,
@@ -73,7 +73,7 @@ class LineRow(Row):
     """Set once the sheet is attached to the project."""
 
 
-class DeliverLines(Deliver):
+class DeliverLines(DeliverMilestone):
     """A completed milestone with its sessions or items."""
 
     lines = FieldList(FormField(LineRow), max_entries=MAX_ROWS)
@@ -82,6 +82,8 @@ class DeliverLines(Deliver):
         """Build the form for a `service` or for `goods`."""
         super().__init__(**kwargs)
         pad_rows(self.lines)
+        if self.done_on is not None:
+            self.done_on.description = _("如不填写，按上面最后一个日期计算是否逾期。")
         self.lines.label.text = _(LINE_LABELS[kind].caption)
         for row in self.lines:
             for name in ("delivered_on", "title", "quantity"):

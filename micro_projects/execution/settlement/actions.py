@@ -287,9 +287,9 @@ def _close_final_account(
         message = build_message(
             SETTLED_NO_RETENTION, **params, paid=settlement.paid, remainder=settlement.remainder
         )
-    _post_settlement_notice(
-        by, project, settlement, message, {"days_late": late_penalty.delay.days, "reply": reply}, now
-    )
+    facts = {"days_late": late_penalty.delay.days, "reply": reply}
+    facts |= settlement_queries.build_completion_facts(contract, now)
+    _post_settlement_notice(by, project, settlement, message, facts, now)
     return settlement
 
 

@@ -88,25 +88,48 @@ def _select_waiver(
 def delay(contract: Contract, now: datetime) -> Delay:
     """Return a contract's delay until the last delivery or rectification, the start of a pause or `now`."""
     dates = contract.planned_on or contract.ends_on, contract.ends_on
+    tasks = db.session.execute(*_select_work_tasks(contract.project_id, contract.at)).all()
+    entered_on = max((task.met_at.astimezone(ZONE).date() for task in tasks if task.met_at), default=None)
+    if not any(task.done_at for task in tasks):
+        entered_on = None
     if last_session := _find_last_session(contract):
-        return Delay(*dates, last_session, finished=True)
+        return Delay(*dates, _get_service_end(last_session, tasks), finished=True, entered_on=entered_on)
     if by_id(contract.project_id).state == "suspended" and (current_pause := pause(contract.project_id)):
         now = current_pause.at
-    tasks = db.session.execute(*_select_work_tasks(contract.project_id, contract.at)).all()
     if not tasks:  # an account that an earlier release drafted keeps its published figures
         presented_at = rules.find_completion_time(_list_acceptance_attempts(contract.project_id))
         return Delay(*dates, (presented_at or now).astimezone(ZONE).date(), finished=presented_at is not None)
     periods = _list_work_periods(tasks, now)
     was_dropped = contract.ended_at or by_id(contract.project_id).state == "terminated"
     finished = all(task.met_at for task in tasks) and not was_dropped
-    return Delay(*dates, max(end for _start, end in periods), finished, rules.count_waiting_days(periods))
+    until = max(end for _start, end in periods)
+    excused = rules.count_waiting_days(periods)
+    return Delay(*dates, until, finished, excused, entered_on if finished else None)
+
+
+def build_completion_facts(contract: Contract, now: datetime) -> dict[str, str]:
+    """Return the real day of completion and the day of its entry for the public log, if they differ."""
+    days = delay(contract, now)
+    if days.entered_on is None or days.entered_on == days.until:
+        return {}
+    return {"done_on": days.until.isoformat(), "entered_on": days.entered_on.isoformat()}
+
+
+def _get_service_end(last_session: date, tasks: Sequence[Any]) -> date:
+    """Return the day of a service's last session, or a later one that was entered or confirmed for it."""
+    days = [done_at.astimezone(ZONE).date() for *_, done_at, what in tasks if done_at and what == "deliver"]
+    return max([last_session, *days])
 
 
 def _list_work_periods(tasks: Sequence[Any], now: datetime) -> list[tuple[date, date]]:
     periods = []
-    for since, met_at, held_at in tasks:
+    first = min(since for since, *_ in tasks)
+    for since, met_at, held_at, done_at, _what in tasks:
         end = held_at - timedelta(seconds=1) if held_at else met_at or now
-        periods.append((since.astimezone(ZONE).date(), end.astimezone(ZONE).date()))
+        end = min(end, done_at or end)
+        # Work may predate the entry of its contract or fault. Nobody was waited for before the first delivery.
+        start = date.min if since == first else min(since, end).astimezone(ZONE).date()
+        periods.append((start, end.astimezone(ZONE).date()))
     return periods
 
 
@@ -134,11 +157,11 @@ def load_accepted_penalties(contract_ids: Sequence[int], now: datetime) -> dict[
     )
     tasks: dict[Any, list[Any]] = defaultdict(list)
     for row in db.session.execute(query):
-        tasks[row[3:]].append(row[:3])
+        tasks[row[5:]].append(row[:5])
     penalties = {}
     for (contract, project, last_day, stands), rows in tasks.items():
         periods = (
-            [(last_day, last_day)]
+            [(date.min, _get_service_end(last_day, rows))]
             if last_day and project.paperwork == "service"
             else _list_work_periods(rows, now)
         )
@@ -165,7 +188,7 @@ def _build_work_tasks_query(project_id: Any, since: Any) -> Select[*tuple[Any, .
     )
     drafted = exists().where(SettlementDraft.project_id == project_id)
     settled = exists().where(Settlement.project_id == project_id)
-    return select(task.since, task.met_at, task.held_at).where(
+    return select(task.since, task.met_at, task.held_at, task.done_at, task.what).where(
         task.project_id == project_id,
         task.what.in_(("deliver", "rectify")),
         task.since >= since,

@@ -29,6 +29,8 @@ class Delay:
     finished: bool
     excused: int = 0
     """The days before `until` on which the contractor could only wait for others."""
+    entered_on: date | None = None
+    """The day on which the completion was entered, if any work was entered after its real day."""
 
     @property
     def days(self) -> int:

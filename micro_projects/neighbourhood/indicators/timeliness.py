@@ -55,6 +55,7 @@ def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, dat
     """Build the query for (cycle id, due date, delivery time) of submitted, verified and overdue contract
     milestones. Those paused or dropped in time never become overdue.
     """
+    completed_at = func.coalesce(Milestone.done_at, Milestone.delivered_at)
     overdue = exists().where(
         ProjectTask.project_id == Contract.project_id,
         ProjectTask.what == "deliver",
@@ -65,7 +66,7 @@ def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, dat
         select(
             SubjectRow.cycle_id,
             Milestone.due_on,
-            case((Milestone.state.in_((*SUBMITTED, "verified")), Milestone.delivered_at)),
+            case((Milestone.state.in_((*SUBMITTED, "verified")), completed_at)),
         )
         .join(Contract, Contract.project_id == SubjectRow.id)
         .join(Milestone, Milestone.contract_id == Contract.id)

@@ -12,6 +12,7 @@ WORDS = {
     "project.answer_impression": N_("答复居民使用反馈"),
     "project.clear_up": N_("办结已终止项目的遗留事项"),
     "project.lapse_mending": N_("代修费用逾期未申请支付"),
+    "project.confirm_day": N_("确认实际完成日期"),
     "project.limit_anew": N_("重新计算期限（因暂缓或冻结解除、分歧解决或放假安排调整）"),
     "project.order_mending": N_("安排其他单位代修"),
     "project.schedule_activity": N_("安排活动"),

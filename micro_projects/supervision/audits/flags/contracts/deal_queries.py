@@ -310,9 +310,10 @@ def _select_stages(below: Sequence[str], *, whole: bool) -> Executable:
         MilestoneCheck.passed,
         MilestoneCheck.at >= Milestone.delivered_at,
     )
+    completed_at = func.coalesce(Milestone.done_at, Milestone.delivered_at)
     return (
         select(Milestone.contract_id, Milestone.weight, cast(Milestone.amount, BigInteger))
-        .add_columns(case((Milestone.state.not_in(("planned", "dropped")), Milestone.delivered_at)))
+        .add_columns(case((Milestone.state.not_in(("planned", "dropped")), completed_at)))
         .add_columns(text.scalar_subquery(), exists().where(submitted))
         .add_columns(
             select(func.min(EvidenceFile.taken_at)).where(submitted).scalar_subquery(),
