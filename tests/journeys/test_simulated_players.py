@@ -3,6 +3,7 @@
 from datetime import datetime, timedelta
 from pathlib import Path
 from random import Random
+from types import SimpleNamespace
 
 import httpx
 import pytest
@@ -13,6 +14,7 @@ from micro_projects.cli.main import cli
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.simulation import catalogue, checks, procedure_mishaps, tour
 from micro_projects.demo.simulation.answers import SENTENCE, fill_form
+from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import SUCCESSOR
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
@@ -95,3 +97,22 @@ def test_an_admitted_resident_who_takes_an_office_gets_in_with_a_slip(app, clock
     appoint_successor(world)
     assert phone.open("/desk").path == "/sign-in"
     assert world.get_player(SUCCESSOR).open("/desk").path == "/desk"
+
+
+def test_an_officer_who_was_on_leave_looks_for_redactions_on_returning():
+    away = {"district"}
+    visited = []
+    world = SimpleNamespace(
+        scenario=SimpleNamespace(start=datetime.fromisoformat("2026-03-02T09:00+08:00")),
+        now=None,
+        plans=[],
+        expects_redaction=True,
+        is_present=lambda login: login not in away,
+        get_player=lambda login: SimpleNamespace(list_tasks=lambda: visited.append(login) or []),
+    )
+    engine = Engine(world)
+    engine._work_on_redactions()
+    assert ("district" in visited, world.expects_redaction) == (False, True)
+    away.clear()
+    engine._work_on_redactions()
+    assert ("district" in visited, world.expects_redaction) == (True, False)

@@ -63,7 +63,12 @@ class Engine:
             or self._answer_calls(board)
         ):
             world.clock.forward(PAUSE)
-        elif world.plans or world.now.year <= self._budget_year or any(not row.optional for row in board):
+        elif (
+            world.plans
+            or world.expects_redaction
+            or world.now.year <= self._budget_year
+            or any(not row.optional for row in board)
+        ):
             world.clock.move_to(self._find_next_time(board))
         else:
             return False
@@ -107,14 +112,17 @@ class Engine:
         return has_acted
 
     def _work_on_redactions(self) -> bool:
-        """After a hiding, have the officers look at their task lists until no redaction is left on them."""
+        """After a hiding, have the officers look at their task lists until no redaction is left on them.
+
+        Redactions are on no board, so an officer who is away looks on returning.
+        """
         world = self.world
         logins = ("officer", "district", SUCCESSOR) if world.expects_redaction else ()
         for player in map(world.get_player, filter(world.is_present, logins)):
             tasks = filter(self._is_due, player.list_tasks())
             if self._take_tasks(player, [task for task in tasks if task.step.startswith("redaction.")]):
                 return True
-        world.expects_redaction = False
+        world.expects_redaction = not all(map(world.is_present, logins))
         return False
 
     def _list_candidates(self, row: Task) -> list[str]:
