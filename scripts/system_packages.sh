@@ -1,6 +1,7 @@
 #!/bin/sh
 # Install the programs that `make test-integration` needs: Chromium and a Chinese font, PostgreSQL with PgBouncer
 # and libfaketime, nginx, venv, SeaweedFS (S3-compatible storage), systemd-analyze, ShellCheck and restic.
+# The part `webkit` is only for the release check.
 # Installs as root on Debian. Elsewhere it lists what is missing, and the tests that need it are skipped.
 #   scripts/system_packages.sh browser postgres nginx venv storage systemd server
 set -u
@@ -22,6 +23,11 @@ for part in "$@"; do
             if [ "$(uname)" = Linux ] && ! { command -v fc-list >/dev/null 2>&1 && fc-list :lang=zh | grep -q .; }; then
                 wanted="$wanted fonts-noto-cjk"
             fi
+            ;;
+        webkit)
+            command -v WebKitWebDriver >/dev/null 2>&1 || wanted="$wanted webkit2gtk-driver"
+            command -v xvfb-run >/dev/null 2>&1 || wanted="$wanted xvfb"
+            command -v xauth >/dev/null 2>&1 || wanted="$wanted xauth"
             ;;
         postgres)
             ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || command -v initdb >/dev/null 2>&1 ||
