@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
+from itertools import accumulate
 from math import ceil
 from typing import Any, NamedTuple
 
@@ -20,6 +21,8 @@ LINE_POINTS = 15
 MAX_ROW_POINTS = 409
 A4_WIDTH = 200
 """The widest table, in characters, that is still legible when shrunk to A4."""
+_NAMING_COLUMNS = 4
+"""The first columns say what a row is about, so each page of a wider table repeats them."""
 
 
 class Link(NamedTuple):
@@ -60,18 +63,20 @@ def write_workbook(sheets: Sequence[Sheet]) -> bytes:
     _add_styles(book)
     for sheet in sheets:
         page = book.create_sheet(sheet.name)
+        widths = [width for _heading, width in sheet.columns]
+        on_first_page = max(1, sum(total <= A4_WIDTH for total in accumulate(widths)))
         for number, (text, style) in enumerate(
             ((sheet.title, "report title"), (sheet.note, "report note")), 1
         ):
             _fill_cell(page.cell(number, 1), text, style)
-            page.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(sheet.columns))
+            page.merge_cells(start_row=number, end_row=number, start_column=1, end_column=on_first_page)
             page.row_dimensions[number].height = 30
         headings = Row([heading for heading, _width in sheet.columns], highlighted=True)
         for number, row in enumerate((headings, *sheet.rows), HEADING_ROW):
             page.row_dimensions[number].height = _estimate_height(row, sheet.columns)
             for column, value in enumerate(row.values, 1):
                 _fill_cell(page.cell(number, column), value, "highlighted" if row.highlighted else "plain")
-        _set_up_page(page, [width for _heading, width in sheet.columns])
+        _set_up_page(page, widths)
     return to_xlsx_bytes(book)
 
 
@@ -123,13 +128,18 @@ def _fill_cell(cell: Any, value: object, style: str) -> None:
 
 
 def _set_up_page(page: Any, widths: Sequence[int]) -> None:
-    """Fit the table to the page width, and repeat its headings on screen and on paper."""
+    """Spread the table over as few A4 pages across as stay legible, and repeat its headings on screen and on paper."""
     for column, width in enumerate(widths, 1):
         page.column_dimensions[page.cell(HEADING_ROW, column).column_letter].width = width
     page.freeze_panes = page.cell(HEADING_ROW + 1, 1).coordinate
     page.print_title_rows = f"1:{HEADING_ROW}"
     page.page_setup.orientation = "landscape"
-    page.page_setup.paperSize = page.PAPERSIZE_A4 if sum(widths) <= A4_WIDTH else page.PAPERSIZE_A3
+    page.page_setup.paperSize = page.PAPERSIZE_A4
+    if sum(widths) > A4_WIDTH:
+        repeated = min(sum(widths[:_NAMING_COLUMNS]), A4_WIDTH // 2)
+        page.page_setup.fitToWidth = ceil((sum(widths) - repeated) / (A4_WIDTH - repeated))
+        page.page_setup.pageOrder = "overThenDown"
+        page.print_title_cols = f"A:{page.cell(HEADING_ROW, _NAMING_COLUMNS).column_letter}"
     page.sheet_properties.pageSetUpPr.fitToPage = True
     page.page_setup.fitToHeight = 0
     page.page_margins.left = page.page_margins.right = 0.3

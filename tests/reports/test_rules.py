@@ -157,6 +157,19 @@ def test_a_caption_makes_a_safe_file_name():
     assert len(build_file_name(7, "长" * 500, "jpg").encode()) < 255
 
 
+@pytest.mark.parametrize(
+    ("columns", "pages", "repeated"), [(20, None, None), (21, 2, "$A:$D"), (37, 3, "$A:$D")]
+)
+def test_a_wide_table_prints_on_several_a4_pages_that_repeat_its_first_columns(columns, pages, repeated):
+    sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "", "", [("h", 10)] * columns, [])]))).active
+    assert (sheet.page_setup.paperSize, sheet.page_setup.fitToWidth, sheet.print_title_cols) == (
+        9,
+        pages,
+        repeated,
+    )
+    assert {str(cells) for cells in sheet.merged_cells} == {"A1:T1", "A2:T2"}
+
+
 def test_rows_are_high_enough_for_wrapped_text():
     rows = [Row([text]) for text in ("短", "长" * 6 + "\n短", "长" * 999)]
     sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "", "", [("h", 10)], rows)]))).active
