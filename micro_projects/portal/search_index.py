@@ -152,7 +152,7 @@ def index_list_batch(place_id: int, kind: str) -> bool:
     entries = []
     terms = []
     for line in duty_list_queries.lines_but(edition.id, indexed, ENTRIES):
-        body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
+        body = "\n".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
         entries.append(
             (kind, line.code, path, line.name, _build_excerpt(body), bulk.encode_instant(edition.at))
         )
@@ -189,8 +189,9 @@ def _delete_entries(entry_ids: Sequence[int]) -> None:
 
 
 def _build_excerpt(body: str) -> str:
-    """Return the first 120 characters of the text, with whitespace collapsed, for a search result."""
-    return " ".join(body.split())[:EXCERPT]
+    """Return the first 120 characters of the text, on one line, for a search result."""
+    lines = (" ".join(line.split()) for line in body.splitlines())
+    return " / ".join(filter(None, lines))[:EXCERPT]
 
 
 def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -> None:

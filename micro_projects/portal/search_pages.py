@@ -14,10 +14,15 @@ KEYWORDS = {
     "front.list_votes": "投票 选票 结果 vote voting ballot result",  # zh only
     "front.open_proposals": "提案 建议 propos",  # zh only
     "council.sessions": "议事 会议 纪要 旁听 council minutes",  # zh only
+    "reports.open_area_overview": "预算 资金 经费 花了 统计 budget money spen statistic",  # zh only
     "neighbourhood.exchange": "互助 志愿 volunteer",  # zh only
 }
 """Words that lead to a menu entry besides its label, by endpoint."""
-LABELS = {"neighbourhood.trouble": _l("随手拍：报修、反映问题"), "front.list_votes": _l("投票和投票结果")}
+LABELS = {
+    "neighbourhood.trouble": _l("随手拍：报修、反映问题"),
+    "front.list_votes": _l("投票和投票结果"),
+    "reports.open_area_overview": _l("预算、支出和统计"),
+}
 """Fuller labels than the menu has room for."""
 
 

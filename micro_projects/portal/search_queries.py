@@ -7,7 +7,9 @@ from collections.abc import Collection, Sequence
 from sqlalchemy import Select, exists, func, select, union_all
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.portal.models import SearchEntry, SearchTerm
 
@@ -52,6 +54,24 @@ def search_closest(terms: Sequence[str], kinds: Collection[str], limit: int) -> 
         .order_by(func.count().desc(), SearchEntry.id.desc())
     )
     return db.session.scalars(query.limit(limit)).all() if terms else []
+
+
+def load_owners(entries: Sequence[SearchEntry]) -> dict[int, tuple[str, str | None]]:
+    """Return each entry's area and, for a notice about one project or proposal, that record's title, by id.
+
+    The title comes from the index, where hidden text is already masked.
+    """
+    owner = aliased(SearchEntry)
+    query = (
+        select(SearchEntry.id, Place.name, owner.title)
+        .join(Place, Place.path == SearchEntry.path)
+        .outerjoin(Notice, (SearchEntry.kind == "notice") & (Notice.code == SearchEntry.code))
+        .outerjoin(owner, owner.kind.in_(("project", "proposal")) & (owner.code == Notice.owner_code))
+        .where(SearchEntry.id.in_([found.id for found in entries]))
+        .order_by(owner.id)  # a project is indexed after its proposal, so its title wins
+    )
+    rows = db.session.execute(query) if entries else ()
+    return {entry_id: (area, title) for entry_id, area, title in rows}
 
 
 def _select_entries_with_terms(terms: Sequence[str]) -> Select[int]:

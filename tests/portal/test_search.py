@@ -119,6 +119,22 @@ def test_posted_notice_is_searchable_immediately(client, app, founded, clock):
     assert "FT-LH-2026-C1" in client.get("/search?q=实施细则").get_data(as_text=True)
     assert search_codes(app, "年度资金") == ["FT-LH-2026-C1"]
 
+    index_documents(
+        app, clock, ("project", "FT-LH-2026", "中心花园长椅", "")
+    )  # the code that the notice is about
+    page = client.get("/search?q=实施细则").get_data(as_text=True)
+    assert re.search(r"C1\">[^<]+ · 中心花园长椅</a>\s*<span class=\"soft\">公示 · 莲花社区", page)
+
+
+def test_search_for_the_budget_leads_to_the_figures(filled, client):
+    page = client.get("/search?q=budget", headers={"Accept-Language": "en"}).get_data(as_text=True)
+    assert "Budget, spending and statistics" in page
+
+
+def test_excerpt_keeps_fields_apart(filled, client, clock):
+    index_documents(filled, clock, ("proposal", "A-3", "长椅", "没有座位。\n\n东门  公交站\n老人"))
+    assert "没有座位。 / 东门 公交站 / 老人" in client.get("/search?q=长椅").get_data(as_text=True)
+
 
 def test_search_tolerates_one_typo_and_finds_help_topics(filled, client):
     close = client.get("/search?q=装电体").text
