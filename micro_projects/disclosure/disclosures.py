@@ -20,7 +20,7 @@ KINDS = (
     ),
     DisclosureKind(
         "notice.posted",
-        N_("张贴报告"),
+        N_("公示已张贴"),
         N_("社区工作者报告公示已张贴到公告栏时，公开张贴地点。"),
         "notice.report_posted",
     ),

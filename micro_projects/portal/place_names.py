@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from flask import current_app
+from flask_babel import gettext as _
 from sqlalchemy import func, select
 
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.onboarding.plan_builder import EVERYBODY
 from micro_projects.web.i18n.locale import language
 
 
@@ -17,6 +19,8 @@ def translate_place_name(name: str | None) -> str:
     """
     if not name or language() != "en":
         return name or ""
+    if name == EVERYBODY:  # the constituency of a seat that has no area
+        return _("全体居民")
     english: dict[str, str] = current_app.extensions.get("english_places", {})
     if name not in english:
         english = current_app.extensions["english_places"] = {**english, name: "", **_load_english_names()}

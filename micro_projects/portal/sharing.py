@@ -345,7 +345,7 @@ def format_share_text(one: ShareContent) -> str:
 
 def render_poster(one: ShareContent, form: str) -> bytes:
     """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
-    prompt = _("用微信扫一扫，看全文")
+    prompt = _("长按识别二维码，看全文") if form == "png" else _("用微信扫一扫，看全文")
     note = _("如不便上网，请到社区服务窗口，由工作人员当面代办。")
     return _typeset_poster(
         one._replace(photo=None),

@@ -28,19 +28,20 @@ def describe_outlook(
     page: ProposalPage, notices: Iterable[Notice], steps: Iterable[NextStep], now: datetime
 ) -> list[str]:
     """Return a sentence on what comes next before approval and, if known, one on when."""
-    if not (coming := _describe_coming(page)):
-        return []
     state = page.proposal.state
+    is_waiting = state in ("seconded", "screened_in")  # the cycle's diagram shows what follows
+    if not (coming := _describe_coming(page)) and not is_waiting:
+        return []
     if ends := [notice.ends_at for notice in notices if notice.ends_at and now < notice.ends_at]:
         when = _("本次公示于%(end)s截止。", end=last_minute(max(ends)))
-    elif state in ("seconded", "screened_in") and now < page.window_ends:
+    elif is_waiting and now < page.window_ends:
         when = _("本批提案征集于%(end)s截止。", end=last_minute(page.window_ends))
     else:
         when = describe_next_date(steps, now)
     awaits_vote = state in ("deliberating", "advanced") and not page.proposal.simplified
     if not when and awaits_vote and page.voting_starts and now < page.voting_starts:
         when = _("表决最早在%(day)s开始。", day=day(page.voting_starts, weekday=False))
-    return [coming, *filter(None, [when])]
+    return list(filter(None, (coming, when)))
 
 
 def _describe_coming(page: ProposalPage) -> str:
@@ -49,8 +50,6 @@ def _describe_coming(page: ProposalPage) -> str:
     match page.proposal.state:
         case "submitted":
             coming = _("附议人数达到要求后，将在%(days)d个工作日内完成初审。", days=ruleset.screening_days)
-        case "seconded" | "screened_in":
-            coming = _("符合条件的提案经公示后，由居民共同商议。")
         case "deliberating" | "advanced" if ruleset.resolve_by == "council":
             coming = _("商议结果公示后，由居民议事会表决是否实施。")
         case "deliberating" | "advanced":

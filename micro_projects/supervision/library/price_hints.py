@@ -13,6 +13,8 @@ def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
     """Render the cost range of past projects similar to a proposal being written in the community at `path`."""
     similar = queries.find_similar_projects(title, wish, kind, path)
     guidance = rules.guidance(similar, f"{title}\n{wish}")
+    if not guidance:
+        return Markup()
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template("supervision/library/_guidance.html", guidance=guidance, path=path, quantity=quantity)
     )

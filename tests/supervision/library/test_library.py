@@ -95,7 +95,7 @@ def test_price_guidance_without_javascript_keeps_form_input(works: Works, client
         piece = text(client, "/c/FT-LH/costs?title=五号楼前装休息座椅&wish=两张&kind=goods")
     assert "只找到1个类似项目" in piece
     assert len(asked) <= 12
-    assert "暂无类似的往年项目" in text(client, "/c/FT-LH/costs?title=书法班&wish=&kind=service")
+    assert text(client, "/c/FT-LH/costs?title=书法班&wish=&kind=service") == ""
 
 
 def test_proposal_copied_from_library_links_to_its_source(works: Works, client: Client) -> None:

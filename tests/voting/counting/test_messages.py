@@ -119,7 +119,7 @@ def test_explanation_starts_with_project_outcome_and_figures() -> None:
     assert sentences(why["Well"], Formatter(english()))[0] == (
         "“Well” is funded. It ranked number 1 with 9 votes. It costs 6, and 10 was left when its turn came."
     )
-    assert "with 1 vote. It" in sentences(why["Dam"], Formatter(english()))[0]
+    assert "with 1 vote, but only 0 was left" in sentences(why["Dam"], Formatter(english()))[0]
 
 
 def test_points_round_explanation_uses_points_and_project_names() -> None:
