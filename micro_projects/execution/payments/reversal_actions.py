@@ -6,6 +6,7 @@ stays there; the rest returns to its sources. A replaced contractor's unearned a
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -91,6 +92,11 @@ _AMOUNT_NEEDS_RETURN = Refusal(
     N_("该笔付款不能按“金额有误”冲回，否则会重复付款或抵销欠款。"),
     N_("多付的，请对方退回全款后按错付冲回，或由审计人员登记问题后追回差额；少付的，请另行申请。"),
 )
+_CLAIM_NEEDS_RETURN = replace(
+    _AMOUNT_NEEDS_RETURN,
+    why=N_("报销款已经付出，直接更正金额会使银行再付一次。"),
+    next=N_("多付的，请审计人员登记问题后追回差额；少付的，不能再向本项目申请，只能用项目以外的资金补足。"),
+)
 
 
 def propose_reversal(
@@ -170,7 +176,7 @@ def _require_correctable_amount(project: Project, request: PaymentRequest) -> No
     """Raise `Refused` if entering the payment again would pay it twice or erase a debt: no money has come back."""
     if place_queries.by_id(project.place_id).uses("bank"):  # the new request goes to the bank in full
         status = sending_queries.load_statuses(project.id)[request.id]
-        require(status.state != "sent", _AMOUNT_NEEDS_RETURN)
+        require(status.state != "sent", _CLAIM_NEEDS_RETURN if project.purchase else _AMOUNT_NEEDS_RETURN)
         _require_never_sent(project, request)
     contract = db.session.get_one(Contract, request.contract_id)
     is_debt = request.kind == "advance" and conditions.is_contract_over(project, contract)

@@ -127,3 +127,19 @@ def test_only_finance_sees_a_confirmed_number_until_either_person_is_erased(work
     with begin_write():
         db.session.get_one(PersonKey, works.as_(erased).id).wrapped = None
     assert read_refusal(finance.tries(account, "/number")) == "account_number_lost"
+
+
+def test_erased_payer_is_paid_in_person(works, forms):
+    forms.record_purchase(**name_payer(works))
+    forms.submit(PAYER, "/purchase/payer")
+    take_step(works, "finance", "bank.check_account", called="0000-1", heard=ACCOUNT)
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    works.pass_days(14)
+    forms.submit("finance", "/purchase/settle")
+    with begin_write():
+        db.session.get_one(PersonKey, works.as_(PAYER).id).wrapped = None
+    account = f"/contractors/{queries.find_claim(works.project.id).direct_payee}/account"
+    assert "以现金等方式付给其本人" in forms.sign_in("finance").tries(account, "/number").text
+    forms.submit("finance", "/payments/1/sent", sent_via="cash")
+    assert "现金" in forms.open("", "/payments/1").text

@@ -1,8 +1,11 @@
 """A community without banking reimburses in cash, in the form that finance already submits."""
 
+from datetime import timedelta
+
 import pytest
 
 from builders.money_checks import list_steps, read_figures, take_step
+from builders.visitors import Visits
 from micro_projects.demo.visitor import Stuck
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
@@ -72,6 +75,18 @@ def test_sent_payment_is_not_reversed_for_its_amount_once_the_bank_would_pay_it_
     forms.submit("finance", "/purchase/settle", sent_via="transfer")
     with begin_write():
         works.founded.place().unused_features = ""
-    with pytest.raises(Stuck, match="重复付款"):
+    with pytest.raises(Stuck, match="再付一次.*登记问题后追回差额"):
         forms.submit("finance", "/payments/1/reverse", cause="amount", reason="数字录错。")
     assert read_figures(works) == {"paid": 580_000, "sent": 580_000}
+    visits = Visits(works.app, works.clock)
+    finding = visits.sends(
+        "auditor",
+        f"/findings/new/project/{works.code}?payment=1",
+        severity="serious",
+        text="多报销400元。",
+        amount="400",
+        office="worker",
+        deadline=str(works.today() + timedelta(days=30)),
+    )
+    visits.presses("finance", finding, "/recovery", amount="400", reference="HD-1")
+    assert read_figures(works)["paid"] == 540_000

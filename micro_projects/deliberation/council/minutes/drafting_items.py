@@ -42,7 +42,8 @@ def _choose_postponement_message(
     if session_state.overtaken(item):
         return sentence_templates.OVERTAKEN
     if ended := sentence_templates.ENDED.get(record.postponed_states.get(item.number, "")):
-        return ended
+        was_voted_on = record.paper and record.paper.proceedings.find_vote(item.number)
+        return sentence_templates.ENDED_SINCE if was_voted_on else ended
     if item.purpose != rules.FREE and any(
         (motion.kind, motion.state) == ("main", "carried") for motion in motions
     ):

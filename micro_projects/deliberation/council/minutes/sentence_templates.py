@@ -48,6 +48,7 @@ ENDED = {
     "referred": N_("提案已经转为诉求办理，本项不再表决。"),
 }
 """Why an item does not return, by the state of its proposal."""
+ENDED_SINCE = N_("会上对本项作了表决，但提案在纸面记录确认前已经撤回或终止，表决不再生效。")
 INCOMPLETE = N_("该提案的表决条件尚不齐备，本次表决不作为实施依据，补齐条件后重新表决。")
 OVERTAKEN = N_(
     "议这一项的时候，这件事有了变化（撤回、改动或者有了异议），本项没有议决；还需要表决的，按新的材料另行通知。"

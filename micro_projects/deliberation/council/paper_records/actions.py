@@ -90,7 +90,8 @@ def confirm_record(by: Actor, session: CouncilSession, now: datetime) -> None:
     record.confirmed = True
     audit_trail.write_audit_entry(by, "session.confirm_record", session.ref, now, record=record.id)
     announced_at = session.starts_at
-    require(replay.replay_record(chair, session, record, now) == record.results_json, rules.ENTER_AGAIN)
+    expected = replay.read_standing_results(session, record)
+    require(replay.replay_record(chair, session, record, now) == expected, rules.ENTER_AGAIN)
     recipients = {chair.id, *(member.person_id for member in members_of(session))}
     if session.starts_at != announced_at:  # a later message would fold away the absent members' warning
         recipients &= {chair.id, *record.proceedings.attendance}

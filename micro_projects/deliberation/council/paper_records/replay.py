@@ -9,10 +9,13 @@ import json
 from dataclasses import replace
 from datetime import datetime
 
+from sqlalchemy import select
+
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live.state_updates import batch_commands
+from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import reductions, vote_actions
 from micro_projects.deliberation.council.paper_records import departures, late_entry
@@ -28,6 +31,7 @@ from micro_projects.deliberation.council.sessions.stored_messages import facts_o
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require, require_found
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
 
 RESULT_COLUMNS = "item_id kind target_id state base quorum entitled needed ayes noes abstentions".split()
@@ -72,14 +76,17 @@ def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, no
     times = MeetingTimes(
         announced_at=session.starts_at, started_at=record.started_at, ended_at=record.ended_at
     )
+    overtaken = _find_overtaken_items(session, record).values()
+    votes = [vote for vote in record.proceedings.votes if vote.item not in overtaken]
+    proceedings = replace(record.proceedings, votes=votes)
     late_entry.accept_delay(chair, session, record, now)
     departures.apply_real_start(chair, session, record, now)
     with batch_commands(chair, session, now):
         session_state = _check_in(chair, session, record, now)
         count = session_state.count()
         if count.met:
-            departures.accept_vote_times(chair, session_state, record.proceedings, times, now)
-            _hold_session(chair, session_state, record, now)
+            departures.accept_vote_times(chair, session_state, proceedings, times, now)
+            _hold_session(chair, session_state, record, proceedings, now)
         else:
             actions.end_without_quorum(chair, session, session_state, now)
         session.ended_at = record.ended_at
@@ -92,6 +99,21 @@ def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, no
         if motion.state != "lapsed"
     ]
     return json.dumps({"count": count._asdict(), "quorate": count.met, "motions": motions})
+
+
+def _find_overtaken_items(session: CouncilSession, record: PaperRecord) -> dict[int, int]:
+    """Return the numbers, by id, of the items whose proposal has ended since the meeting, so that no vote applies."""
+    query = select(AgendaItem.id, AgendaItem.number).join(Proposal, Proposal.id == AgendaItem.subject_id)
+    query = query.where(AgendaItem.session_id == session.id, Proposal.state.in_(list(ENDED)))
+    return dict(db.session.execute(query.where(Proposal.state_since > record.ended_at)).all())
+
+
+def read_standing_results(session: CouncilSession, record: PaperRecord) -> str:
+    """Return the results as entered, without the votes on proposals that have ended since the meeting."""
+    overtaken = _find_overtaken_items(session, record)
+    results = json.loads(record.results_json)
+    motions = [motion for motion in results["motions"] if motion["item_id"] not in overtaken]
+    return json.dumps(results | {"motions": motions})
 
 
 def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> SessionState:
@@ -110,10 +132,11 @@ def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: d
     return load_session_state(session)
 
 
-def _hold_session(chair: Actor, session_state: SessionState, record: PaperRecord, now: datetime) -> None:
+def _hold_session(
+    chair: Actor, session_state: SessionState, record: PaperRecord, proceedings: Proceedings, now: datetime
+) -> None:
     """Open the session, take the recorded votes in agenda order and close it."""
     session = session_state.session
-    proceedings = record.proceedings
     actions.mark_opened(chair, session_state, record.started_at, now)
     for item in session_state.items:
         if vote := proceedings.find_vote(item.number):

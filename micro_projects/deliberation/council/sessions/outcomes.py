@@ -144,7 +144,7 @@ def list_outcomes(items: Sequence[AgendaItem], motions: Sequence[Motion]) -> lis
 
 
 def load_endings(items: Sequence[AgendaItem]) -> dict[int, str]:
-    """Return, by item id, the state of each proposal that ended before its session did."""
+    """Return, by item id, the state of each proposal that ended before its session did, or was recorded."""
     item_ids = [item.id for item in items if item.subject_kind == "proposal"]
     if not item_ids:
         return {}
@@ -153,7 +153,11 @@ def load_endings(items: Sequence[AgendaItem]) -> dict[int, str]:
         .join(Proposal, Proposal.id == AgendaItem.subject_id)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
         .where(AgendaItem.id.in_(item_ids), Proposal.state.in_(list(ENDED)))
-        .where(CouncilSession.ended_at.is_(None) | (Proposal.state_since <= CouncilSession.ended_at))
+        .where(
+            CouncilSession.ended_at.is_(None)
+            | (Proposal.state_since <= CouncilSession.ended_at)
+            | (Proposal.state_since <= AgendaItem.state_since)
+        )
     )
     return {row[0]: row[1] for row in db.session.execute(query)}
 

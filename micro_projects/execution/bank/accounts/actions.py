@@ -33,10 +33,16 @@ from micro_projects.execution.project.refusals import HAS_INTEREST
 from micro_projects.execution.purchases import seller_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import require, require_found
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import Sentence, build_message
+
+_PAYEE_ERASED = replace(
+    refusals.NUMBER_LOST,
+    why=N_("收款人的个人信息已删除，该账户只剩尾号%(tail)s，也不能重新登记。"),
+    next=N_("请联系收款人，以现金等方式付给其本人，再在付款页登记支付情况。"),
+)
 
 
 def enter_account(by: Actor, holder: str, details: AccountDetails, now: datetime) -> PayeeAccount:
@@ -240,7 +246,7 @@ def reveal_account(by: Actor, whose: queries.ContractorInArea, now: datetime) ->
     account = require_found(confirmed, WRONG_STATE)
     # Another payer's account is encrypted under the claimant's key, which outlives the payer's own.
     if whose.firm.kind == "staff":
-        require(people_queries.key_of(whose.firm.person_id), refusals.NUMBER_LOST, tail=account.tail)
+        require(people_queries.key_of(whose.firm.person_id), _PAYEE_ERASED, tail=account.tail)
     wrapped = require_found(people_queries.key_of(account.person_id), refusals.NUMBER_LOST, tail=account.tail)
     audit_trail.write_audit_entry(
         by, "bank.reveal_account", None, now, account=account.id, place=whose.place_id

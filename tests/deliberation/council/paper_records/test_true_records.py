@@ -4,11 +4,13 @@ import json
 from datetime import timedelta
 
 import pytest
+from deliberation.council.paper_records.test_paper_records import confirm, enter, hold_on_paper, run_checks
 from disclosure.redactions.test_takedown_of_each_kind import take_down
 from sqlalchemy import select
 
 from builders import resolving
 from builders.markers import find_stored
+from builders.objections import Objecting
 from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
 from builders.paper_meetings import Meeting
@@ -211,3 +213,21 @@ def test_full_council_opens_early_and_returns_to_the_full_amount_if_a_cut_is_los
     vote("yes")
     batch.council.tick()
     assert read_facts("notice.D3")[-1]["projects"][0]["cost"] == 1200_00
+
+
+@pytest.mark.parametrize("is_entered", [False, True])
+def test_vote_has_no_effect_if_the_author_withdraws_after_the_meeting(council, is_entered):
+    story, proposal = resolving.priced_proposal(council)
+    hold_on_paper(council)
+    if is_entered:
+        enter(council)
+    visits = Objecting(story)
+    visits.sends("resident01", f"/proposals/{proposal.code}/withdraw")
+    if not is_entered:
+        enter(council, {"item-1-motion": "main"})
+    confirm(council)
+    minutes = visits.sees("resident01", f"/sessions/{council.code}/minutes")
+    assert "会上对本项作了表决，但提案在纸面记录确认前已经撤回" in minutes
+    assert "下次会议" not in minutes
+    assert "提案已撤回" in visits.sees("resident01", f"/sessions/{council.code}")
+    assert run_checks() == []
