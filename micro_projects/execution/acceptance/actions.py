@@ -55,6 +55,10 @@ SERVICE_ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格：服务%(count)d场，%(total)d人次参加；%(asked)d人反馈，%(satisfied)d人满意。"
     "服务不留下设施，管养和保修不适用。任何人可以在公示期内提出异议。"
 )
+_UNSURVEYED_ACCEPTED = N_(
+    "项目%(code)s“%(title)s”验收合格：服务%(count)d场，%(total)d人次参加；未登记参加者反馈。"
+    "服务不留下设施，管养和保修不适用。任何人可以在公示期内提出异议。"
+)
 REQUESTED = N_("项目%(code)s“%(title)s”申请验收。")
 SEE_DECISION = N_("见异议的处理决定。")
 _NOT_REPEATED = (
@@ -130,11 +134,10 @@ def _create_checklist(project: Project, acceptance: Acceptance, now: datetime) -
     """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
-    checklist_actions.add_items(
-        acceptance,
-        acceptance_rules.build_checklist(project.checklist_kind, titles, by_kind=project.by_kind),
-        now,
-    )
+    items = acceptance_rules.build_checklist(project.checklist_kind, titles, by_kind=project.by_kind)
+    if not acceptance.participants_asked:
+        items = [item for item in items if item != acceptance_rules.FEEDBACK]
+    checklist_actions.add_items(acceptance, items, now)
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
@@ -215,6 +218,8 @@ def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
     total = sum(line.quantity for line in lines)
     if project.paperwork == "goods":
         return build_message(GOODS_ACCEPTED, **params, total=total, custodian=acceptance.maintainer)
+    if not acceptance.participants_asked:
+        return build_message(_UNSURVEYED_ACCEPTED, **params, count=len(lines), total=total)
     feedback = {"asked": acceptance.participants_asked, "satisfied": acceptance.participants_satisfied}
     return build_message(SERVICE_ACCEPTED, **params, **feedback, count=len(lines), total=total)
 

@@ -79,10 +79,9 @@ def record_lines(
 
 
 def validate_feedback(contract: Contract, feedback: Feedback | None) -> Feedback:
-    """Return a service's feedback; raise `Refused` if it is missing or does not fit the attendance."""
+    """Return a service's feedback; raise `Refused` if it does not fit the attendance. Nobody need be asked."""
     attendance = sum(line.quantity for line in queries.list_lines(contract))
-    if feedback is None or not (
-        0 < feedback.asked <= attendance and 0 <= feedback.satisfied <= feedback.asked
-    ):
+    feedback = feedback or Feedback(0, 0)
+    if not 0 <= feedback.satisfied <= feedback.asked <= attendance:
         raise Refused(rules.WRONG_FEEDBACK, most=attendance)
     return feedback

@@ -16,11 +16,12 @@ from wtforms import (
     StringField,
     TextAreaField,
 )
-from wtforms.validators import InputRequired, NumberRange
+from wtforms.validators import NumberRange, Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.execution.project.forms import Accept, Deliver, DeliverMilestone
 from micro_projects.execution.services_and_goods.rules import LINE_LABELS, DeliveredItem, Feedback
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -31,6 +32,9 @@ from micro_projects.web.forms import (
 USUAL_ROWS = 8
 MAX_ROWS = 50
 MAX_COUNT = 1_000_000
+_SATISFIED_NEEDED = Refusal(
+    "satisfied_needed", N_("未填写满意人数。"), N_("请填写满意人数；如没有问过参加者，两项均请留空。"), 422
+)
 
 
 class Row(Form):
@@ -105,14 +109,15 @@ class FeedbackFields(Form):
 
     asked = IntegerField(
         _l("反馈人数"),
-        [required(), NumberRange(1, MAX_COUNT)],
-        description=_l("请填写接受调查的参加者人数，现场举手或填表均可。"),
+        [Optional(), NumberRange(0, MAX_COUNT)],
+        description=_l("如询问过参加者是否满意（举手或填表均可），请填写人数；没有问过的，请留空。"),
     )
-    satisfied = IntegerField(_l("满意人数"), [InputRequired(_l("请填写此项。")), NumberRange(0, MAX_COUNT)])
+    satisfied = IntegerField(_l("满意人数"), [Optional(), NumberRange(0, MAX_COUNT)])
 
     def read_feedback(self) -> Feedback:
-        """Return the entered counts."""
-        return Feedback(self.asked.data, self.satisfied.data)
+        """Return the entered counts, which are zero if nobody was asked."""
+        require(not self.asked.data or self.satisfied.data is not None, _SATISFIED_NEEDED)
+        return Feedback(self.asked.data or 0, self.satisfied.data or 0)
 
 
 class RequestServiceAcceptance(Deliver, FeedbackFields):

@@ -65,7 +65,7 @@ WRONG_LINE = Refusal(
 WRONG_FEEDBACK = Refusal(
     "wrong_feedback",
     N_("参加者反馈人数有误。"),
-    N_("反馈人数须在1至%(most)d（参加人次）之间，满意人数不得多于反馈人数。"),
+    N_("反馈人数不得多于参加人次（%(most)d），满意人数不得多于反馈人数。"),
     422,
 )
 POOR_FEEDBACK = Refusal(

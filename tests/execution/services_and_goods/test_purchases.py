@@ -240,3 +240,20 @@ def test_purchase_pages_state_no_contract_delay_or_unmade_check(works, forms):
         notice = forms.sign_in("").get(f"/notices/{works.code}-{kind}").text
         assert "逾期天数" not in notice
         assert "合同金额" not in notice
+
+
+@pytest.mark.parametrize("asked", ["", "0"])
+def test_activity_needs_no_survey(works, forms, asked):
+    works.born(COST, "service")
+    with pytest.raises(Stuck, match="未填写满意人数"):
+        forms.record_purchase(asked="30", satisfied="")
+    with pytest.raises(Stuck, match="反馈人数有误"):
+        forms.record_purchase(asked=asked, satisfied="5")
+    forms.record_purchase(asked=asked, satisfied=asked)
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    notice = forms.sign_in("").get(f"/notices/{works.code}-E3").text
+    assert "40人次参加；未登记参加者反馈" in notice
+    assert "人满意" not in notice + forms.open("", "/delivery").text
+    assert "反馈属实" not in notice
+    assert findings() == []
