@@ -107,11 +107,19 @@ def _add_samples(draft: Draft, audit: Audit) -> None:
         counts = [outcomes[sample.number, result] for result in OUTCOMES]
         name = f"{sample.number}. {_(POPULATIONS[sample.what].name)}"
         rows.append([name, sample.population, sample.size, *counts, sample.size - sum(counts)])
-    if not rows:
+    if rows:
+        headings = [_("抽样对象"), _("总体数量"), _("样本数量"), *map(_, OUTCOMES.values()), _("尚未核查")]
+        draft.add_table(headings, rows, caption=_("抽样结果"), figures=range(1, len(headings)))
+    voter_samples = queries.list_voter_samples(audit)
+    for voters in voter_samples:
+        draft.add_text(
+            _(
+                "审计期间从%(code)s的%(population)d名投票人中抽查%(size)d人：%(yes)d人确认，%(no)d人否认。",
+                **voters._asdict(),
+            )
+        )
+    if not rows and not voter_samples:
         draft.add_text(_("本次审计未在系统中抽样。"))
-        return
-    headings = [_("抽样对象"), _("总体数量"), _("样本数量"), *map(_, OUTCOMES.values()), _("尚未核查")]
-    draft.add_table(headings, rows, caption=_("抽样结果"), figures=range(1, len(headings)))
 
 
 def _add_leads(draft: Draft, auditor: Actor, path: str, period: Period, now: datetime) -> None:

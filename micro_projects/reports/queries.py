@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Row, Select, and_, case, func, or_, select
 from sqlalchemy.orm import aliased, undefer
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
@@ -29,9 +29,10 @@ from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.reports.rules import STAGE_OF_STATE, ProjectRow
 from micro_projects.reports.scope import Scope
-from micro_projects.supervision.audits.models import AuditFinding
+from micro_projects.supervision.audits.models import Audit, AuditFinding
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.formatting import ZONE
 
 
@@ -270,3 +271,16 @@ def list_audit_findings(audit_id: int) -> Sequence[Finding]:
     return list_findings(
         Finding.id.in_(select(AuditFinding.finding_id).where(AuditFinding.audit_id == audit_id))
     )
+
+
+def list_voter_samples(audit: Audit) -> Sequence[Row[str, int, int, int, int]]:
+    """Return the samples of voters that were drawn by lot in an audit's area and term, with their answers."""
+    answers = (func.count().filter(MarkAsked.answer == answer).label(answer) for answer in ("yes", "no"))
+    query = (
+        select(SubjectRow.code, MarkSample.population, MarkSample.size, *answers)
+        .join_from(MarkSample, SubjectRow, SubjectRow.id == MarkSample.round_id)
+        .outerjoin(MarkAsked, MarkAsked.sample_id == MarkSample.id)
+        .where(SubjectRow.path.startswith(audit.path), MarkSample.lot_id.is_not(None))
+        .where(MarkSample.at.between(audit.opened_at, audit.ends_at))
+    )
+    return db.session.execute(query.group_by(MarkSample.id, SubjectRow.code).order_by(MarkSample.id)).all()

@@ -17,6 +17,7 @@ from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council import hookspecs as council_hookspecs
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice, RandomDraw
@@ -52,6 +53,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as result_files
 from micro_projects.voting.results import notice_queries
 from micro_projects.voting.results import pages as result_pages
+from micro_projects.voting.results.background import describe_backgrounds
 from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import actions as sample_actions
@@ -377,6 +379,7 @@ def lot_wanted() -> ColumnElement[bool]:
 
 
 BINDINGS = (
+    council_hookspecs.describe_backgrounds.bind(describe_backgrounds),
     cycle_hookspecs.reopen_decision.bind("proposal.resolve", reopen_resolution),
     disclosure_hookspecs.select_lot_needed.bind("tie", lot_wanted),
     inbox_hookspecs.describe_subjects.bind("round", describe),

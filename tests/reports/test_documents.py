@@ -24,11 +24,13 @@ from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.news import list_news
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits import sample_actions
 from micro_projects.supervision.audits.actions import open_audit
 from micro_projects.tables import Choices
+from micro_projects.web.formatting import day
 from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
 
@@ -296,3 +298,31 @@ def test_exports_show_a_corrected_contract_with_a_link_to_its_history(works, tmp
 
     row = read_first_row(works.replaced(), LEDGER)
     assert (row["合同金额"], row["提前结束的合同"]) == (None, 15_500)
+
+
+def test_checkers_are_told_of_a_delivery_without_the_photo_that_its_contract_requires(works):
+    works.to_execution().delivered(1)
+    pages = CorrectionForms(works)
+    for page in (
+        pages.open("officer", "/delivery").text,
+        pages.sign_in("auditor").get(f"/audit/projects/{works.code}").text,
+    ):
+        assert "合同要求节点“第1步”附照片" in page
+        assert "“第2步”附照片" not in page
+        assert "未发现异常" not in page
+    quotations = read_dossier(works).partition("报价")[2]
+    assert "名称统一社会信用代码" in quotations
+
+
+def test_news_gives_the_day_on_which_the_start_was_recorded(works):
+    works.to_execution()
+    assert project_queries.contract(works.project.id).starts_on > works.today()
+    assert list_news(works.project)[0]["when"] == day(works.today())
+
+
+@pytest.mark.parametrize("works", [Ruleset(by_kind=True)], indirect=True)
+def test_contract_without_retention_is_not_said_to_have_repaid_it(works):
+    works.born(kind="service").registered().procuring().quoted().awarded().contracted().executing()
+    page = CorrectionForms(works).open("", "/warranty").text
+    assert "不留质保金" in page
+    assert "付清" not in page

@@ -3,10 +3,10 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 
-from micro_projects.kernel.hooks import Event, KindHook
+from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.money import Money
 
 
@@ -22,6 +22,11 @@ def list_involved_firms(subject_id: int, /) -> set[str]:
     """Return the credit codes of the contractors involved in a motion's subject; council members tied to them must
     recuse themselves.
     """
+
+
+@Hook
+def describe_backgrounds(codes: Collection[str], /) -> dict[str, list[str]]:
+    """Return what those who vote should know about each proposal, by code."""
 
 
 @Event

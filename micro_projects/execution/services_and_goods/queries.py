@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.extensions import db
 
@@ -39,6 +40,24 @@ def list_photos(contract: Contract) -> Sequence[File]:
         EvidenceFile.evidence_id.in_(_select_submissions(contract.id)), File.width.is_not(None)
     )
     return db.session.scalars(query.order_by(File.id)).all()
+
+
+def list_unphotographed(project_ids: Collection[int]) -> Sequence[Milestone]:
+    """Return the submitted milestones whose contract asks for a photo, and which came without one."""
+    has_photo = exists().where(
+        EvidenceFile.milestone_id == Milestone.id,
+        EvidenceFile.evidence_id.is_not(None),
+        File.id == EvidenceFile.file_id,
+        File.width.is_not(None),
+    )
+    query = (
+        select(Milestone)
+        .join(Project, Project.id == Milestone.project_id)
+        .where(Project.id.in_(project_ids), Project.purchase == "")
+        .where(Milestone.evidence.contains("照片"), ~has_photo)  # zh only
+        .where(Milestone.state != "planned", exists().where(Evidence.milestone_id == Milestone.id))
+    )
+    return db.session.scalars(query.order_by(Milestone.id)).all()
 
 
 def list_sheets(lines: Sequence[DeliveryLine]) -> list[tuple[DeliveryLine, File]]:

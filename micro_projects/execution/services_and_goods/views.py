@@ -59,3 +59,6 @@ def review_spending(codes: Collection[str], only_flagged: bool = False) -> Marku
     """Render the projects' promises and red flags, if the reader is among those who check them."""
     by = get_actor_or_none()
     return execution_hookspecs.render_spending_review(codes, by, only_flagged) if by else Markup()
+
+
+bp.add_app_template_global(queries.list_unphotographed)

@@ -25,7 +25,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 RECORDED = {
     "consent": N_("提案%(code)s《%(title)s》第%(version)d版已取得场地权利人的书面同意。"),
-    "none": N_("提案%(code)s《%(title)s》第%(version)d版不涉及场地，不用书面同意，理由附后。"),
+    "none": N_("提案%(code)s《%(title)s》第%(version)d版不需要场地书面同意，理由附后。"),
     "maintainer": N_("提案%(code)s《%(title)s》第%(version)d版建成后有单位管养，承诺的每年费用%(cost)s。"),
 }
 NO_MAINTAINER = N_("提案%(code)s《%(title)s》第%(version)d版不需要管养承诺，理由附后。")

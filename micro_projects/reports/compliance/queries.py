@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from flask import url_for
-from sqlalchemy import ColumnElement, Select, and_, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.disputes.models import RecordDispute
@@ -296,8 +296,9 @@ def _load_rounds(scope: Scope, verified: dict[str, Check]) -> dict[int | None, D
         .correlate(None)
     )
     disputed = select(AgendaItem.subject_id).where(AgendaItem.id.in_(last_items), _is_disputed())
+    voted_at = case((Round.resolve_by == "residents", Round.opens_at), else_=Round.state_since)
     query = (
-        select(RoundProject.proposal_id, SubjectRow.code, Round.opened_at, Round.state_since, late)
+        select(RoundProject.proposal_id, SubjectRow.code, voted_at, late)
         .add_columns(RoundProject.proposal_id.in_(disputed))
         .join_from(RoundProject, Round, Round.id == RoundProject.round_id)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -305,8 +306,6 @@ def _load_rounds(scope: Scope, verified: dict[str, Check]) -> dict[int | None, D
         .order_by(Round.id)
     )
     return {
-        proposal_id: Discussion(
-            f"/rounds/{code}/result", opened_at or adopted_at, overdue, verified.get(code), bool(is_disputed)
-        )
-        for proposal_id, code, opened_at, adopted_at, overdue, is_disputed in db.session.execute(query)
+        proposal_id: Discussion(f"/rounds/{code}/result", at, overdue, verified.get(code), bool(is_disputed))
+        for proposal_id, code, at, overdue, is_disputed in db.session.execute(query)
     }

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import literal, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.execution.acceptance.models import Acceptance
@@ -15,6 +15,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.sending.queries import load_statuses
 from micro_projects.execution.sending.rules import STATES as SENDING_STATES
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.reports.dossier.payment_queries import PaymentRecord
 from micro_projects.supervision.audits.exceptions.queries import list_exceptions
 from micro_projects.web.formatting import day, moment, money
@@ -47,16 +48,27 @@ def describe_payments(project: Project, payments: Sequence[PaymentRecord], *, fo
 
 
 def describe_signers(project: Project) -> dict[str, list[Data]]:
-    """Return who awarded and who accepted the work, by chapter."""
+    """Return who proposed, approved, awarded and accepted the work, by chapter."""
+    is_proposal = Proposal.id == project.proposal_id
+    is_approval = (Decision.proposal_id == project.proposal_id) & Decision.approved
+    is_acceptance = Acceptance.project_id == project.id
+    roles = (
+        ("proposal", _("提案人"), Proposal.author_id, Proposal.submitted_at, is_proposal),
+        ("approval", _("审定人"), Decision.by_id, Decision.at, is_approval),
+        ("procurement", _("定标人"), Award.by_id, Award.at, Award.project_id == project.id),
+        ("acceptance", _("验收共同签署人"), Acceptance.cosigned_by, Acceptance.cosigned_at, is_acceptance),
+        ("acceptance", _("验收确认人"), Acceptance.confirmed_by, Acceptance.confirmed_at, is_acceptance),
+    )
+    selects = (
+        select(literal(index).label("role"), Person.public_name, at.label("at")).where(
+            Person.id == by, is_own
+        )
+        for index, (_chapter, _label, by, at, is_own) in enumerate(roles)
+    )
     lines: dict[str, list[tuple[str, str]]] = {}
-    for chapter, label, model, signer, at in (
-        ("procurement", _("定标人"), Award, Award.by_id, Award.at),
-        ("acceptance", _("验收共同签署人"), Acceptance, Acceptance.cosigned_by, Acceptance.cosigned_at),
-        ("acceptance", _("验收确认人"), Acceptance, Acceptance.confirmed_by, Acceptance.confirmed_at),
-    ):
-        query = select(Person.public_name, at).where(Person.id == signer, model.project_id == project.id)
-        for name, signed_at in db.session.execute(query.order_by(at)):
-            lines.setdefault(chapter, []).append((label, _join(name, moment(signed_at))))
+    for index, name, signed_at in db.session.execute(union_all(*selects).order_by("role", "at")):
+        chapter, label = roles[index][:2]
+        lines.setdefault(chapter, []).append((label, _join(name, moment(signed_at))))
     return {chapter: [_build_sheet(_("经办人"), signed)] for chapter, signed in lines.items()}
 
 

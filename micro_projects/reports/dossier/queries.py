@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, or_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
@@ -71,6 +71,9 @@ def load_sections(project: Project) -> dict[str, Section]:
             section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
         elif key in ("D1", "D2", "D3") and key not in documented:
             section.status = "no_photo"
+    is_requested = exists().where(PaymentRequest.project_id == project.id)
+    if sections["payments"].status == "not_due" and db.session.scalar(select(is_requested)):
+        sections["payments"].status = "under_way"
     return sections
 
 

@@ -75,6 +75,14 @@ CHAPTERS = {
 }
 BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
 """The chapters that an urgent project skips."""
+_UNDER_WAY = {
+    "procurement": ("procuring",),
+    "progress": ("executing", "suspended"),
+    "acceptance": ("acceptance", "rectifying"),
+    "settlement": ("settling",),
+    "evaluation": ("evaluating",),
+}
+"""The project states in which a chapter has begun, and may still lack its main record."""
 ROUTINE = (
     "lot.",
     "evaluation.asked",
@@ -92,6 +100,7 @@ STATUSES = {
     "on_paper": (N_("原件另行归档"), "ended"),
     "no_photo": (N_("缺张贴照片"), "action"),
     "not_due": (N_("尚未到此环节"), "waiting"),
+    "under_way": (N_("正在办理"), "waiting"),
     "imported": (N_("导入项目，未在本系统办理"), "ended"),
     "not_needed": (N_("不适用"), "ended"),
 }
@@ -120,7 +129,9 @@ def explain_absence(key: str, state: str, *, urgent: bool = False, imported_at_s
         return "imported"
     if state == "terminated":
         return "not_needed" if due else "missing"
-    return "missing" if due <= PROGRESS.index(state) else "not_due"
+    if due <= PROGRESS.index(state):
+        return "missing"
+    return "under_way" if state in _UNDER_WAY.get(key, ()) else "not_due"
 
 
 def omit_items(minutes: str, numbers: Sequence[int], note: str) -> str:

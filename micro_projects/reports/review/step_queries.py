@@ -27,7 +27,7 @@ from micro_projects.disclosure.objections.models import ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal, Screening, Second
-from micro_projects.voting.rounds.models import RollMark, Round, RoundProject
+from micro_projects.voting.rounds.models import RollMark, Round, RoundProject, Tally
 
 _Rows = Sequence[Row[*tuple[Any, ...]]]
 
@@ -194,16 +194,18 @@ def list_seats(objection_ids: Sequence[int]) -> _Rows:
 
 
 def count_voters(proposal_id: int) -> _Rows:
-    """Return how many residents voted by each channel in the proposal's adopted round, with the roll's size."""
+    """Return the voters by channel in the proposal's adopted round, with the roll's size and the proposal's votes."""
     adopted = select(func.max(RoundProject.round_id)).where(
         RoundProject.proposal_id == proposal_id, RoundProject.round_id == Round.id, Round.state == "adopted"
     )
-    query = select(RollMark.channel, func.count().label("voters"), Round.roll_size).where(
-        RollMark.round_id == Round.id, Round.id == adopted.correlate(None).scalar_subquery()
+    of_round = (Round.roll_size, Round.id.label("round_id"), Tally.votes)
+    query = (
+        select(RollMark.channel, func.count().label("voters"), *of_round)
+        .where(RollMark.round_id == Round.id, Round.id == adopted.correlate(None).scalar_subquery())
+        .where(RoundProject.round_id == Round.id, RoundProject.proposal_id == proposal_id)
+        .where(Tally.project_id == RoundProject.id)
     )
-    return db.session.execute(
-        query.group_by(RollMark.channel, Round.roll_size).order_by(RollMark.channel)
-    ).all()
+    return db.session.execute(query.group_by(RollMark.channel, *of_round).order_by(RollMark.channel)).all()
 
 
 def list_postings(notices: Sequence[str]) -> _Rows:

@@ -94,7 +94,7 @@ POPULATIONS: Mapping[str, Population] = {
         lambda row: PopulationItem(row[0], row[1].title, f"/projects/{row[0]}"),
     ),
     "contracts": Population(
-        N_("合同"),
+        N_("合同或报销单"),
         select(SubjectRow.code, Contract)
         .join(SubjectRow, SubjectRow.id == Contract.project_id)
         .order_by(Contract.id),

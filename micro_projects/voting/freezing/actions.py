@@ -62,7 +62,7 @@ FROZEN = N_(
     "从%(opens)s投到%(closes)s。"
 )
 FROZEN_COUNCIL = N_(
-    "%(place)s%(year)d年第%(number)d轮决议已定：%(projects)d个项目，预算%(budget)s，由居民议事会逐项表决。"
+    "%(place)s%(year)d年第%(number)d轮决议已定：%(projects)d个项目，本轮预留%(budget)s，由居民议事会逐项表决。"
 )
 NO_MONEY = N_("%(round)s作废以后，年度资金中已经没有钱，不再重新表决；还在等表决的提案本年度办不了。")
 TOO_LITTLE = N_(

@@ -80,12 +80,13 @@ RESULT = N_(
     "对结果有异议的，可以在公示期内提出。"
 )
 RESULT_COUNCIL = N_(
-    "居民议事会逐项表决，选出%(winners)d个项目，共%(spent)s，预算%(budget)s，投票编号%(round)s。"
+    "居民议事会逐项表决，选出%(winners)d个项目，共%(spent)s，本轮预留%(budget)s，投票编号%(round)s。"
     "对结果有异议的，可以在公示期内提出。"
 )
 RESULT_WITH_OFFICE = N_(
     "项目逐项决定完毕，其中%(few)d个扣除回避后应到不足五人，由街道代为决定；"
-    "选出%(winners)d个项目，共%(spent)s，预算%(budget)s，投票编号%(round)s。对结果有异议的，可以在公示期内提出。"
+    "选出%(winners)d个项目，共%(spent)s，本轮预留%(budget)s，投票编号%(round)s。"
+    "对结果有异议的，可以在公示期内提出。"
 )
 
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from io import BytesIO
 
 import pytest
+from pypdf import PdfReader
 
 from builders import conditions
 from builders.council import Council, FakeAgendaSource
@@ -111,3 +113,36 @@ def test_subject_changed_after_referral_can_only_be_denied(
     with begin_write() as now:
         vote_effects.decide_in_office(*about, False, "已经撤回。", now)
     assert (council.motion().state, waits.decided) == ("denied", [])
+
+
+@pytest.mark.each_database
+def test_members_see_the_place_a_members_authorship_and_the_defeat_of_the_same_text(
+    story: Story, council: Council
+) -> None:
+    first = story.screened(True, TEXT, "resident01")
+    again = story.deliberating(replace(TEXT, title="换个名称"), "council05")
+    with begin_write() as now:
+        for proposal in (first, again):
+            conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
+    council.convene()
+    council.open()
+    council.open_item(1)
+    visits = Objecting(story)
+    at = f"/sessions/{council.code}"
+    seat = visits.sees("council02", f"{at}/seat")
+    assert f"提案所列地点：{TEXT.location}" in seat
+    assert "由议事会成员提出" not in seat
+    assert "未获通过" not in seat
+    council.call()
+    council.vote(yes=range(1, 7), no=range(7, 17))
+    assert council.declare() == "lost"
+    council.open_item(2)
+    agenda = PdfReader(BytesIO(visits.browser("council02").get(f"{at}/agenda.pdf").data)).pages
+    for text in (
+        visits.sees("council02", f"{at}/seat"),
+        visits.sees("moderator", f"{at}/chair"),
+        "".join("".join(page.extract_text().split()) for page in agenda),
+    ):
+        assert "本提案由议事会成员提出" in text
+        assert f"名称或内容相同的提案{first.code}曾于" in text
+        assert "未获通过：赞成6票，反对10票" in text
