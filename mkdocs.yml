@@ -49,6 +49,7 @@ nav:
           - procedure/default-rules.md
           - procedure/invariants.md
   - 中文:
+      - index.zh-CN.md
       - guides/index.zh-CN.md
       - guides/website.zh-CN.md
       - guides/board.zh-CN.md
@@ -56,6 +57,7 @@ nav:
       - guides/staff.zh-CN.md
       - guides/officer.zh-CN.md
       - guides/auditor.zh-CN.md
+      - verify/check-a-notice.zh-CN.md
       - 三议三公开流程:
           - procedure/index.zh-CN.md
           - procedure/roles.zh-CN.md
