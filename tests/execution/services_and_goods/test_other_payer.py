@@ -4,7 +4,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
-from builders.money_checks import assert_records_are_sound, list_steps, take_step
+from builders.money_checks import assert_records_are_sound, list_steps, read_figures, take_step
 from builders.projects import Works
 from builders.purchases import make_uploads
 from micro_projects.community.people import queries as people_queries
@@ -129,7 +129,7 @@ def test_only_finance_sees_a_confirmed_number_until_either_person_is_erased(work
     assert read_refusal(finance.tries(account, "/number")) == "account_number_lost"
 
 
-def test_erased_payer_is_paid_in_person(works, forms):
+def test_erased_payer_is_paid_by_transfer_to_the_verified_account(works, forms):
     forms.record_purchase(**name_payer(works))
     forms.submit(PAYER, "/purchase/payer")
     take_step(works, "finance", "bank.check_account", called="0000-1", heard=ACCOUNT)
@@ -140,6 +140,6 @@ def test_erased_payer_is_paid_in_person(works, forms):
     with begin_write():
         db.session.get_one(PersonKey, works.as_(PAYER).id).wrapped = None
     account = f"/contractors/{queries.find_claim(works.project.id).direct_payee}/account"
-    assert "以现金等方式付给其本人" in forms.sign_in("finance").tries(account, "/number").text
-    forms.submit("finance", "/payments/1/sent", sent_via="cash")
-    assert "现金" in forms.open("", "/payments/1").text
+    assert "核对尾号后转账" in forms.sign_in("finance").tries(account, "/number").text
+    forms.submit("finance", "/payments/1/sent", sent_via="transfer")
+    assert read_figures(works)["sent"] == 580_000

@@ -75,7 +75,7 @@ def test_sent_payment_is_not_reversed_for_its_amount_once_the_bank_would_pay_it_
     forms.submit("finance", "/purchase/settle", sent_via="transfer")
     with begin_write():
         works.founded.place().unused_features = ""
-    with pytest.raises(Stuck, match="再付一次.*登记问题后追回差额"):
+    with pytest.raises(Stuck, match=r"再付一次.*登记问题后追回差额"):
         forms.submit("finance", "/payments/1/reverse", cause="amount", reason="数字录错。")
     assert read_figures(works) == {"paid": 580_000, "sent": 580_000}
     visits = Visits(works.app, works.clock)

@@ -41,7 +41,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 _PAYEE_ERASED = replace(
     refusals.NUMBER_LOST,
     why=N_("收款人的个人信息已删除，该账户只剩尾号%(tail)s，也不能重新登记。"),
-    next=N_("请联系收款人，以现金等方式付给其本人，再在付款页登记支付情况。"),
+    next=N_("请向收款人本人询问完整账号，核对尾号后转账，再在付款页登记支付情况。"),
 )
 
 
