@@ -146,4 +146,4 @@ def _record_repair(stage: Stage, work: executing.Work, day: date, bought: str) -
         "declared": "y",
     }
     page = stage.by("worker1").submit(f"/projects/{work.code}/purchase", "/purchase", files, **fields)
-    stage.step("X5", "请师傅维修，登记前后照片和收据", page)
+    stage.step("X5", "请师傅施工，登记前后照片和收据", page)

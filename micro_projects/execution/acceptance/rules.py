@@ -28,10 +28,20 @@ AS_VOTED = N_("做成的和居民表决通过的内容一致")
 ATTENDED = CheckDefinition(N_("场次、人数和照片属实"), pictured=False)
 FEEDBACK = CheckDefinition(N_("问过参加的居民，反馈属实"), pictured=False)
 COUNTED = CheckDefinition(N_("当面点过，数量、规格和登记的一致"))
-REPAIRED = CheckDefinition(N_("确实修好了，现场和维修后的照片一致"))
+REPAIRED = CheckDefinition(N_("确实做好了，现场和完工后的照片一致"))
+_ONCE_REPAIRED = "确实修好了，现场和维修后的照片一致"  # zh only
 RECEIPTS = N_("票据和实际花费相符")
 """The title of a small purchase's only milestone."""
-ALWAYS = (EVERY[0].text, AS_VOTED, ATTENDED.text, FEEDBACK.text, COUNTED.text, REPAIRED.text, RECEIPTS)
+ALWAYS = (
+    EVERY[0].text,
+    AS_VOTED,
+    ATTENDED.text,
+    FEEDBACK.text,
+    COUNTED.text,
+    REPAIRED.text,
+    RECEIPTS,
+    _ONCE_REPAIRED,
+)
 """Items that cannot be marked not applicable, so a co-signed checklist has at least one passed item."""
 CLEARED = CheckDefinition(N_("现场已清理，没有遗留的材料和垃圾"))
 PAPERS = CheckDefinition(N_("使用说明、保修卡等资料已移交"), pictured=False)

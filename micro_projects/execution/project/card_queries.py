@@ -37,7 +37,7 @@ from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.purchases.payee_queries import select_public_payee
+from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.web.converters import parse_integer
@@ -94,12 +94,13 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
     overdue_count = select(func.count()).where(
         ProjectTask.project_id == Project.id, ProjectTask.met_at.is_(None), ProjectTask.due_at <= now
     )
+    # Staff who are reimbursed only pass the money on, so a card names the seller, if there is just one.
     payee = (
-        select(select_public_payee())
-        .select_from(PaymentRequest)
+        select(func.min(PurchaseReceipt.seller_told))
+        .select_from(PurchaseReceipt)
+        .join(PaymentRequest, PaymentRequest.id == PurchaseReceipt.payment_id)
         .where(PaymentRequest.project_id == Project.id, PaymentRequest.state.not_in(("returned", "reversed")))
-        .order_by(PaymentRequest.id.desc())
-        .limit(1)
+        .having(func.count(PurchaseReceipt.seller.distinct()) == 1)
         .correlate(Project)
     )
     return (

@@ -12,10 +12,10 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.tuples import unpacks_until
 
-METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买"), "repair": N_("请师傅维修")}
+METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买"), "repair": N_("请师傅施工")}
 ENTRY_METHODS = {"file": N_("从电子发票读取"), "qr": N_("从二维码读取"), "typed": N_("手工填写")}
-BEFORE_REPAIR = N_("维修前的照片")
-AFTER_REPAIR = N_("维修后的照片")
+BEFORE_REPAIR = N_("施工前的照片")
+AFTER_REPAIR = N_("完工后的照片")
 RECORD_DAYS = 30
 """The working days from approval to record a purchase, until a date is announced."""
 NATIONAL_NUMBER_LENGTH = 20

@@ -15,14 +15,17 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.each_database
-def test_a_direct_purchase_names_the_shop_and_shows_its_photo(inside, clock, founded, client):
+@pytest.mark.parametrize(
+    "payee",
+    [{}, {"payee": "seller", "seller_bank": "青禾银行", "seller_account": "4000020109200077"}],
+    ids=["reimbursed", "direct"],
+)
+def test_a_purchase_names_the_shop_and_shows_its_photo(inside, clock, founded, client, payee):
     works = Works(inside, clock, founded)
     works.begin(Ruleset(procedure="simplified", by_kind=True, streamlined=True))
     works.oversee()
     works.born(Money.yuan(6_000), "service")
-    ProjectForms(works).record_purchase(
-        payee="seller", seller_bank="青禾银行", seller_account="4000020109200077"
-    )
+    ProjectForms(works).record_purchase(**payee)
     card = db.session.execute(select_cards(works.project.place_id, works.now)).one()
     page = client.get("/c/FT-LH").text
     assert "收款方：街坊茶点铺" in page

@@ -75,13 +75,13 @@ def test_repair_is_reimbursed_against_a_receipt_and_two_photos(works, forms):
         "维修，请居民监督员到场"
         in forms.submit("worker1", "/purchase/date", planned_on=str(works.today())).text
     )
-    with pytest.raises(Stuck, match=r"422.*维修前的照片.*提案中的照片.*合同"):
+    with pytest.raises(Stuck, match=r"422.*施工前的照片.*提案中的照片.*合同"):
         record_repair(forms, after="after")
     with pytest.raises(Stuck, match=r"422.*两张不得相同"):
         record_repair(forms, before="after", after="after")
     record_repair(forms, before="before", after="after")
     checklist = forms.open(SUPERVISOR, "/acceptance/cosign").text
-    assert all(text in checklist for text in ("维修前的照片", "确实修好了", "何师傅"))
+    assert all(text in checklist for text in ("施工前的照片", "确实做好了", "何师傅"))
     forms.cosign()
     forms.submit("officer", "/acceptance/accept", maintainer="物业服务处", signed_by="经理")
     works.pass_days(14)
@@ -89,7 +89,7 @@ def test_repair_is_reimbursed_against_a_receipt_and_two_photos(works, forms):
     account = queries.settlement(works.project.id)
     assert (account.paid, account.retention, account.remainder) == (Money.yuan(3_300), ZERO, Money.yuan(100))
     assert (works.project.retention_until, list(queries.list_open_tasks(works.project.id))) == (None, [])
-    assert "维修后的照片" in forms.open("", "/delivery").text
+    assert "完工后的照片" in forms.open("", "/delivery").text
     assert findings() == []
 
 
