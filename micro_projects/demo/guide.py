@@ -23,6 +23,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import applicant_phone
 from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
+from micro_projects.community.people.sign_in.resident_views import sign_out_everybody
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import casting, english, journey, moving, phases, positions
@@ -89,6 +90,7 @@ def init(app: Flask) -> None:
     app.context_processor(_build_banner_context)
     app.after_request(english.translate_response)
     before_render_template.connect(_prefill_example, app)
+    before_render_template.connect(_paste_chat, app)
     app.extensions["search_originals"] = english.list_originals
     app.extensions["is_skipping"] = lambda: moving.played(app.extensions["settings"].home) is not None
     app.config["FIRST_COMMUNITY"] = casting.LIANHUA.code  # the one with finished projects and a map
@@ -118,6 +120,15 @@ def _prefill_example(_app: Flask, context: dict[str, Any], **_signal: object) ->
             context["form"][name].data = getattr(EXAMPLES["en" if language() == "en" else "zh"], name)
 
 
+def _paste_chat(_app: Flask, context: dict[str, Any], **_signal: object) -> None:
+    """Fill the worker's form with the group's 接龙, for a visitor who has just applied."""
+    is_asked = request.endpoint == "people.person_requests" and "example" in request.args
+    if is_asked and "join_url" in context and (held := applicant_phone.find_held()) and held.waits:
+        context["form"].lines.data = joining.write_chat(
+            held.application, context["place"], context["join_url"]
+        )
+
+
 def _get_person_id() -> int | None:
     """Return who is signed in."""
     actor = get_actor_or_none()
@@ -138,6 +149,8 @@ def _find_step() -> Step | None:
     """Return what the guide strip says above this page."""
     if get_actor_or_none() is None:
         return joining.describe_step(request.endpoint or "")
+    if session.get(_STORY) == "joining":
+        return joining.describe_workers_step()
     role = _find_role()
     code = (request.view_args or {}).get("code", "")
     if role == "resident" and request.endpoint in _PROPOSAL_PAGES and (own := _find_own_proposal(code)):
@@ -293,13 +306,28 @@ def try_it(place: str) -> ResponseReturnValue:
     return _sign_in(login, same_site(request.form.get("next"), _describe(cast).url))
 
 
+@bp.post("/demo/chat")
+@allow("people.register")
+def read_chat() -> ResponseReturnValue:
+    """Sign an applicant in as the worker who confirms them, and redirect to the pasted 接龙."""
+    held = applicant_phone.find_held()
+    if held is None or not held.waits:
+        return redirect(url_for("people.show_application"), 303)
+    with publish(optional=True) as at:
+        joining.put_on_roll(held.application, at)
+    place, worker = joining.find_worker(held.application)
+    return _sign_in(worker.login, url_for("people.person_requests", place=place.code, example=1), "joining")
+
+
 @bp.post("/demo/confirm")
 @allow("people.register")
 def confirm_applicant() -> ResponseReturnValue:
-    """Have a simulated worker confirm this phone's application. Its status page then signs the visitor in."""
+    """Confirm this phone's application, unless the visitor has. Its status page then signs them in as a resident."""
     with publish(optional=True) as at:
         if (held := applicant_phone.find_held()) and held.waits:
             joining.confirm_application(held.application, at)
+    if session.get(_STORY) == "joining":
+        return sign_out_everybody(url_for("people.show_application"))
     return redirect(url_for("people.show_application"), 303)
 
 

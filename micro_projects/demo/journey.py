@@ -56,6 +56,7 @@ BY_STATE = {
     "not_funded": N_("因得票不足或剩余资金不足，您的提案未能入选。"),
 }
 DROPPED_OUT = N_("您的提案在本批次不再继续办理，当前状态为“%(state)s”。")
+_NOTICE_OVER = N_("公示期已满，您的提案可以进入下一阶段了。")
 TERMINATED = N_("您的项目已终止，原因详见项目页。")
 Offer = tuple[str, str]
 """An untranslated label and a URL."""
@@ -79,12 +80,17 @@ def describe_journey(proposal: Proposal, now: datetime) -> Journey:
     offers = [*_offer_actions(proposal, position, now), *_offer_answers(proposal)]
     place = position.batch.url_args["place"]
     label = STATES[proposal.state]
-    return Journey(proposal, str(place), _choose_sentence(proposal), label, offers, position.phase != "ended")
+    return Journey(
+        proposal, str(place), _choose_sentence(proposal, now), label, offers, position.phase != "ended"
+    )
 
 
-def _choose_sentence(proposal: Proposal) -> str:
+def _choose_sentence(proposal: Proposal, now: datetime) -> str:
     """Return the sentence that says what last happened to a proposal."""
     phase = phases.find_phase(proposal)
+    notice = phases.find_notice(proposal, phase)
+    if notice and notice.ends_at and notice.ends_at <= now:  # during another role's skip
+        return _NOTICE_OVER
     if proposal.simplified and phase in _SIMPLIFIED:
         return _SIMPLIFIED[phase]
     if phase == "evaluating" and proposal.kind in _DELIVERED:

@@ -26,13 +26,35 @@ def test_english_searches_find_what_the_english_demo_shows(app):
             assert title not in visitor.get(f"{url}+zeppelin").text
 
 
-def test_a_newcomer_joins_by_the_link_and_submits_the_example(app):
+def apply_and_switch(visitor):
+    """Apply by the guide's link, and return the worker's page with the applicant's check number."""
+    form = visitor.submit("/demo", "/sign-out", anyway="1")
+    status = visitor.send(form, "/join", name="Anna Lee", household="9-901")
+    return visitor.send(status, "/demo/chat"), re.search(r"核对号 (\d+)", status.text)[1]
+
+
+def test_an_applicant_who_does_not_act_as_the_worker_is_confirmed_all_the_same(app):
+    with browser(app) as client:
+        visitor = Visitor(client, "")
+        pasted, _number = apply_and_switch(visitor)
+        assert "join-wide" in visitor.send(pasted, "/demo/confirm").html
+
+
+def test_a_newcomer_joins_confirms_the_chat_as_the_worker_and_submits_the_example(app):
     with browser(app) as client:
         visitor = Visitor(client, "")
         visitor.submit("/", "/demo/enter", demo_role="auditor")
-        form = visitor.submit("/demo", "/sign-out", anyway="1")
-        status = visitor.send(form, "/join", name="Anna Lee", household="9-901")
-        welcome = visitor.send(status, "/demo/confirm")
+        pasted, number = apply_and_switch(visitor)
+        assert re.search(
+            f"(?s)#接龙\n.*\n2\\. .*Anna Lee .*{number}", pasted.form("/requests").values["lines"]
+        )
+        matches = visitor.send(pasted, "/requests")
+        assert "与名册一致 1 人" in matches.text
+        chosen = matches.form("/admissions/confirm").choices["chosen"]
+        confirmed = visitor.send(matches, "/admissions/confirm", chosen=chosen)
+        assert "已确认 1 人" in confirmed.text
+        assert "申请已办结" in confirmed.html
+        welcome = visitor.send(confirmed, "/demo/confirm")
         example = visitor.get(
             unescape(re.search(r'class="button act join-wide" href="([^"]+)"', welcome.html)[1])
         )

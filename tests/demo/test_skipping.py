@@ -229,6 +229,27 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
     assert leads[:2] == ["FT-LH-2026-003", "overdue_step"]
 
 
+def test_changing_role_after_a_skip_derails_neither_story(
+    app: Flask, visitor: Visitor, skip: Skip, finish_skip: Callable[..., None]
+) -> None:
+    visitor.submit("/", "/demo/enter", demo_role="resident")
+    propose(visitor, get_stand(app, "FT-LH").url, "中秋邻里聚会")
+    skip("FT-LH")
+    tasks = visitor.submit("/", "/demo/enter", demo_role="moderator")
+    assert 'data-story-step="1"' in tasks.html
+    waiting = visitor.send(tasks, "/simulate/meeting")
+    finish_skip()
+    console = visitor.get(waiting.url)
+    assert 'data-story-step="1"' in console.html
+    assert console.form("/items/4/open")
+
+    own = visitor.submit("/", "/demo/enter", demo_role="resident")
+    assert "正在进行第一次公开" in own.html
+    filling.skip_to(app, datetime.fromisoformat("2026-05-27T00:30+08:00"))
+    assert "公示期已满，您的提案可以" in visitor.get(own.path).html
+    assert "正在进行第二次公开" in skip("FT-LH").html
+
+
 def test_the_auditor_starts_in_the_community_of_the_leads_after_chairing_in_another(visitor: Visitor) -> None:
     meeting_page = visitor.submit("/", "/demo/enter", demo_role="moderator")
     queue = visitor.send(meeting_page, "/demo/enter", demo_role="auditor")

@@ -66,6 +66,7 @@ class Newcomer:
 
     def expect_step(self, number: int) -> None:
         expect(self.strip).to_have_attribute("data-story-step", str(number))
+        expect(self.strip).to_be_in_viewport()
 
 
 def play_resident(visitor: Newcomer) -> str:
@@ -137,18 +138,18 @@ def play_moderator(visitor: Newcomer) -> None:
 
 
 def play_auditor(visitor: Newcomer) -> None:
-    """Raise the late screening, read the answer and close the finding."""
+    """Raise the hasty payment, read the answer and close the finding."""
     visitor.enter("auditor")
     visitor.expect_step(1)
     visitor.press(".demo-next")
     visitor.expect_step(2)
-    visitor.press("a[data-raise][href*=overdue_step]")
+    visitor.press("#payment-2 a[data-raise]")
     visitor.expect_step(3)
     visitor.submit(":has([name=severity])")
     visitor.expect_step(4)
     visitor.let_others_act()
     visitor.expect_step(5)
-    expect(visitor.main).to_contain_text(re.compile("named a substitute|已指定代理人"))
+    expect(visitor.main).to_contain_text(re.compile("without reading its papers|均未查看材料"))
     visitor.page.check("[name=outcome][value=close]")
     visitor.submit(":has([name=outcome])")
     visitor.expect_step(6)

@@ -15,6 +15,7 @@ from micro_projects.community.next_steps.collector import list_record_steps
 from micro_projects.demo import executing, small_purchase, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
+from micro_projects.demo.stories import auditor
 from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.activities.queries import list_scheduled
 from micro_projects.execution.milestones.models import Milestone
@@ -278,9 +279,8 @@ def plan_findings(community: Community) -> Iterator[Task]:
         login = role if role in ("officer", "moderator", "finance", "district") else "worker1"
         if role == "contractor":
             login = _load_work(community, project_queries.by_id(finding.about_id)).contractor
-        yield community.plan_form(
-            finding.code, login, f"/findings/{finding.code}", "/answer", text=FINDING_ANSWER
-        )
+        text = auditor.choose_answer(finding) if finding.raised_as == "auditor" else FINDING_ANSWER
+        yield community.plan_form(finding.code, login, f"/findings/{finding.code}", "/answer", text=text)
 
 
 def plan_concerns(community: Community) -> Iterator[Task]:

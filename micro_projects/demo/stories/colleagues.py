@@ -15,10 +15,6 @@ from micro_projects.demo.stories import auditor, moderator
 from micro_projects.demo.visitor import Stuck
 from micro_projects.extensions import db
 
-_SCREENING_ANSWER = (
-    "情况属实。经办人休假期间无人接手，导致初审逾期。现已指定代理人，并每周核对办理期限。（演示系统自动答复）"
-)
-_GENERAL_ANSWER = "已调阅原始记录，所提问题属实。现已改为两人复核，并对同类事项开展自查。（演示系统自动答复）"
 _PUBLISHING_TIME = timedelta(minutes=10)
 
 
@@ -45,10 +41,9 @@ def answer_finding(stage: Stage) -> None:
             steps = list_record_steps(finding.code, finding.place_id, finding.path, stage.clock.at)
             people = [person for step in steps if step.name == "finding.answer" for person in step.people]
             url = f"/findings/{finding.code}"
-            is_screening = "初审" in finding.text or "screen" in finding.text.lower()
+            text = auditor.choose_answer(finding)
         if not people:
             raise Stuck("")
-        text = _SCREENING_ANSWER if is_screening else _GENERAL_ANSWER
         _submit_form(stage, min(people), url, "/answer", {"text": text})
 
 

@@ -13,6 +13,7 @@ from sqlalchemy import select
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.rules import FORGOTTEN
 from micro_projects.demo import phases
 from micro_projects.demo.casting import MEILIN
 from micro_projects.demo.stories.step import Step
@@ -26,6 +27,8 @@ _TOTAL = 4
 def describe_step(now: datetime) -> Step:
     """Return the step that the latest meeting has reached."""
     meeting = phases.find_latest_meeting(MEILIN)
+    if meeting and meeting.opened_at and (meeting.ended_at or now) - meeting.opened_at >= FORGOTTEN:
+        meeting = None  # another role's skip let it lapse, so the visitor has not chaired it
     prepare_url = url_for("demo.simulate", work="meeting")
     if meeting and meeting.state == "open":
         sentence = N_("邻近的梅林社区今天开会，由您主持。请组织逐项表决，然后宣布闭会。")
