@@ -45,6 +45,14 @@ WINDOW = timedelta(days=60)
 """Long enough that the second batch is still collecting when visitors arrive."""
 
 
+def build_money_rules(yuan: int) -> dict[str, str]:
+    """Return the planning form's answers for a budget, with caps that fit it."""
+    percentages = {"pool": 100, "cap_works": 90, "cap_goods": 80, "cap_service": 80}
+    amounts = {name: yuan * percentage // 100 for name, percentage in percentages.items()}
+    amounts["quotations_from"] = min(50_000, amounts["cap_works"])
+    return {name: str(amount) for name, amount in amounts.items()}
+
+
 def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
     """Demo step: propose after the cut-off, and collect some support in the project pool (P2)."""
     for n, idea in enumerate(ideas):
@@ -60,13 +68,13 @@ def open_second_batch(stage: Stage, base: str) -> None:
 
 
 def close_year(stage: Stage, base: str) -> None:
-    """Demo step: close the accounts, unless the end of the calendar year has, and record the return (C3)."""
+    """Demo step: close the accounts, unless the end of the calendar year has; in the demo, return the rest (C3)."""
     officer = stage.by("officer")
     page = officer.get(f"{base}/batches")
     if any(form.action.endswith("/batches/close") for form in page.forms):
         officer.send(page, "/batches/close")
     finance = stage.by("finance")
-    if "/batches/return" in finance.get(f"{base}/batches").text:
+    if stage.app.extensions["settings"].demo and "/batches/return" in finance.get(f"{base}/batches").html:
         stage.go(stage.clock.at + timedelta(minutes=5))
         today = stage.clock.at.astimezone(ZONE)
         finance.submit(f"{base}/batches/return", sent_on=f"{today:%Y-%m-%d}", voucher=f"HD{today:%y%m%d}")

@@ -21,7 +21,7 @@ from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, ZHUYUAN, Cast
 from micro_projects.demo.founding import found, found_another
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
 from micro_projects.demo.stage import Stage
-from micro_projects.demo.year import FIT, Year
+from micro_projects.demo.year import FIRST_DAYS, FIT, MONEY, Year
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
@@ -35,8 +35,12 @@ BEGAN = {
     ZHUYUAN: timedelta(days=38),
 }
 """How long ago each community's cycle was planned, so that it is at its stage now."""
-VOTED = 20
+VOTED = 47
 """Residents of Guiyuan who have voted already."""
+_BUDGETS = {LIANHUA: 450_000, GUIYUAN: 300_000, MEILIN: 150_000, ZHUYUAN: 100_000}
+"""This year's, in yuan."""
+_DELIVERY_FROM = 145
+"""Days after the plan. Communities that wait during the Resident story are then still on schedule."""
 
 
 def play(stage: Stage, present: datetime) -> None:
@@ -54,9 +58,13 @@ def play_last_year(stage: Stage, present: datetime) -> None:
             found_another(cast, at, password)
     start = stage.clock.at
     year = _get_cycle_start(LIANHUA, present).year - 1
-    stories: list[tuple[Cast, datetime, side_by_side.Story]] = [
-        (LIANHUA, start, lambda part: Year(part, year).play())
-    ]
+
+    def play_lianhua(part: Stage) -> None:
+        script = Year(part, year)
+        script.money = MONEY | {"carry_over": "0"}  # leaves this year's budget round
+        script.play()
+
+    stories: list[tuple[Cast, datetime, side_by_side.Story]] = [(LIANHUA, start, play_lianhua)]
     if (
         (start + tea_party.LEAD_TIME).astimezone(ZONE).year
         == start.astimezone(ZONE).year
@@ -77,6 +85,14 @@ def play_this_year(stage: Stage, present: datetime) -> None:
     side_by_side.play(stage, [(cast, _get_cycle_start(cast, present), story) for cast, story in stories])
 
 
+def _prepare_year(stage: Stage) -> Year:
+    """Return the script of a community's current year, with its own budget."""
+    year = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    year.money = batches.build_money_rules(_BUDGETS[stage.cast])
+    year.first_days = FIRST_DAYS | {"executing_from": _DELIVERY_FROM}
+    return year
+
+
 def _get_cycle_start(cast: Cast, present: datetime) -> datetime:
     """Return when a community's current cycle starts in the demo."""
     return morning(present - BEGAN[cast])
@@ -93,13 +109,13 @@ def morning(at: datetime) -> datetime:
 def _simulate_until_proposals(stage: Stage) -> None:
     """Demo step: simulate a community up to the proposal stage, with its lists and an open service request."""
     listing.publish(stage)
-    Year(stage, stage.clock.at.astimezone(ZONE).year).play_proposing()
+    _prepare_year(stage).play_proposing()
     neighbours.wonder(stage)
 
 
 def _simulate_until_notice(stage: Stage) -> None:
     """Demo step: simulate a community up to a notice of proposals that is open to objection."""
-    year = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    year = _prepare_year(stage)
     year.open_cycle()
     year.propose(ZHUYUAN_IDEAS)
     stations.to_proposals_notice(year)
@@ -107,7 +123,7 @@ def _simulate_until_notice(stage: Stage) -> None:
 
 def _simulate_until_session(stage: Stage) -> None:
     """Demo step: simulate a community up to a council session in progress."""
-    year = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    year = _prepare_year(stage)
     year.open_cycle()
     year.propose(MEILIN_IDEAS)
     stations.to_talks(year)
@@ -126,7 +142,7 @@ def _screen_waiting_proposals(stage: Stage) -> None:
 
 def _simulate_until_vote(stage: Stage) -> None:
     """Demo step: simulate a community up to an open vote with some ballots cast, while a second batch collects."""
-    year = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    year = _prepare_year(stage)
     year.open_cycle()
     year.propose(GUIYUAN_IDEAS)
     stations.to_talks(year)

@@ -18,8 +18,20 @@ POINTS = {
     "给电动自行车充电棚加装自动喷淋": (114507552, 21907042),
     "社区图书角增加大字书和听书机": (114505035, 21903070),
     "儿童滑梯换掉生锈的部件": (114510263, 21901354),
+    "五号楼楼道加装扶手": (114503900, 21907500),
+    "西门垃圾桶站加雨棚和洗手池": (114500900, 21904700),
+    "修补菜市场门口的路面": (114508700, 21905000),
+    "长者智能手机课": (114504500, 21902500),
+    "长者食堂更新厨房设备": (114507300, 21903100),
+    "篮球场加装照明灯": (114510900, 21903500),
+    "河边步道翻修": (114511300, 21907200),
+    "北区空地改成口袋花园": (114506400, 21907900),
+    "南门公交站加建候车亭": (114505700, 21900600),
 }
 """Longitude and latitude in millionths of a degree, by title. Community-wide proposals have none."""
+_DEMO_POINTS = POINTS | {"为独居老人装一键呼叫器": (114503050, 21903150)}
+"""The demo shows those where they are run from."""
+_VISITORS_POINT = (114502000, 21905900)
 
 
 def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
@@ -27,16 +39,26 @@ def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
 
     Does nothing if no position is scripted for its title.
     """
-    if title not in POINTS:
-        return
+    points = _DEMO_POINTS if stage.app.extensions["settings"].demo else POINTS
+    if title in points:
+        _click_map(stage, login, code, points[title])
+
+
+def pin_visitors_proposal(stage: Stage, code: str) -> None:
+    """Demo step: have a worker mark a proposal whose author did not, a little apart from their last one."""
+    longitude, latitude = _VISITORS_POINT
+    _click_map(stage, "worker1", code, (longitude + int(code[-3:]) % 5 * 700, latitude))
+
+
+def _click_map(stage: Stage, login: str, code: str, position: tuple[int, int]) -> None:
     visitor = stage.by(login)
     page = visitor.get(f"/proposals/{code}/point")
-    x, y = _to_map_pixel(stage, POINTS[title])
+    x, y = _to_map_pixel(stage, position)
     # what a browser sends for a click on an image input
     values = {**page.form("/point", frozenset({"width"})).values, "x": str(x), "y": str(y)}
     answer = visitor.client.post(page.path, data=values, headers={"Referer": page.url})
     if answer.status_code != 303:
-        raise Stuck(f"{login} presses the map for {title}: {answer.status_code}")
+        raise Stuck(f"{login} presses the map for {code}: {answer.status_code}")
 
 
 def _to_map_pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:

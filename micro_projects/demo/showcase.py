@@ -19,16 +19,18 @@ from micro_projects.demo import (
     resolving,
     side_by_side,
     viewpoints,
+    watching,
 )
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, ZHUYUAN, Cast
 from micro_projects.demo.ideas import THIS_YEAR
 from micro_projects.demo.showcase_ideas import IN_DELIVERY, ON_BALLOT
 from micro_projects.demo.stage import Stage
-from micro_projects.demo.year import FIT, SIMPLIFIED_RULES, Year
+from micro_projects.demo.year import FIRST_DAYS, FIT, SIMPLIFIED_RULES, Year
 from micro_projects.web.formatting import ZONE
 
 FIRST_BATCH_AGE, SECOND_BATCH_AGE, THIRD_BATCH_AGE = (timedelta(days=days) for days in (133, 70, 33))
 SESSION_TOPIC = "暑假期间活动室怎么开放"
+_VOTED = 58
 _BALLOTS = ((0, 4), (3, 4), (1, 3), (4, 5), (0, 2, 4), (3,), (0, 4), (2, 3, 5), (1, 4), (0, 3, 4))
 """The early voters' choices, as positions in `ON_BALLOT`."""
 
@@ -54,30 +56,50 @@ def play_district(stage: Stage, present: datetime) -> None:
 
 
 def _deliver_first_batch(stage: Stage, present: datetime) -> None:
-    """Leave three projects under contract, one a class to sign up for, and the award of a fourth on public notice."""
-    batch = Year(stage, present.astimezone(ZONE).year)
+    """Leave one project finished, two half done, a class to sign up for, and the award of a fifth on public notice."""
+    batch = district._prepare_year(stage)
+    batch.first_days = FIRST_DAYS | {"executing_from": 122}  # the second batch keeps these intervals
     batch.open_cycle()
     batch.propose(IN_DELIVERY)
-    *works, delayed, course = batch.codes
-    punctual = [*works, course]
-    _screen_proposals(stage, punctual)
-    stage.pass_days(16)  # past the screening deadline: the exception in the auditor's report
-    _screen_proposals(stage, [delayed])
+    _screen_proposals(stage, list(batch.codes))
     _prepare_ballot(batch)
     batch.decide()
 
-    *started, work = (executing.known(stage, code) for code in (*punctual, delayed))
-    for each in (*started, work):
-        each.days = executing.LONG_TERM
-    executing.draw_supervisors(stage, [*started, work])
-    executing.procure(stage, started)
+    works = [executing.known(stage, code) for code in batch.codes]
+    handrails, roof, paving, course, kitchen = works
+    for work in works[1:]:
+        work.days = executing.LONG_TERM
+    started = [handrails, roof, course, kitchen]
+    opens = executing.collect_bids(stage, started)
+    executing.draw_supervisors(stage, works)
+    stage.go(max(stage.clock.at, opens + timedelta(minutes=5)))
+    for work in started:
+        executing.award(stage, work)
+    proposing.see_through(stage, *(f"{work.code}-E1" for work in started))
     executing.contract(stage, started)
     banking.send_order(stage)
-    _schedule_classes(stage, started[-1], present)
-    executing.invite(stage, [work])
+    _schedule_classes(stage, course, present)
+    stage.to_hour(9, days=7)
+    opens = executing.collect_bids(stage, [paving])
+    _reach_first_milestone(stage, [handrails, kitchen])
+    executing.milestone(stage, handrails, 2)
+    executing.accept(stage, [handrails], rectified=None)
+    watching.report(stage, [handrails])
+    executing.settle(stage, [handrails])
+    _reach_first_milestone(stage, [roof])
+    stage.go(max(stage.clock.at, opens + timedelta(minutes=5)))
     _wait_for_last_working_day(stage, present)
-    executing.award(stage, work)
-    notice_stops.post(stage, f"{delayed}-E1")
+    executing.award(stage, paving)
+    notice_stops.post(stage, f"{paving.code}-E1")
+
+
+def _reach_first_milestone(stage: Stage, works: Sequence[executing.Work]) -> None:
+    """Have each site visited, and its first milestone verified and paid."""
+    for work in works:
+        watching.visit(stage, work)
+        executing.milestone(stage, work, 1)
+    executing.pay(stage, [(work, "milestone:1", work.parts[0]) for work in works])
+    banking.send_order(stage)
 
 
 def _schedule_classes(stage: Stage, course: executing.Work, present: datetime) -> None:
@@ -107,7 +129,7 @@ def _vote_on_second_batch(stage: Stage, present: datetime) -> None:
     round_code = f"{batch.code}-R1"
     choices = list(batch.codes)
     stage.until(lambda: resolving.state_of(stage, round_code) == "open", 60, f"round {round_code} opens")
-    for number, login in enumerate(resolving.VOTERS[: district.VOTED]):
+    for number, login in enumerate(resolving.VOTERS[:_VOTED]):
         marks = _BALLOTS[number % len(_BALLOTS)]
         resolving.cast(stage, round_code, login, [choices[index] for index in marks])
 
@@ -144,7 +166,8 @@ def _open_next_batch(stage: Stage, cut_off: datetime) -> Year:
 
 def _open_simplified_batch(stage: Stage) -> Year:
     """Have the council adopt the simplified procedure for the third batch, in which visitors propose."""
-    batch = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    batch = district._prepare_year(stage)
+    batch.first_days = FIRST_DAYS
     batch.rules = SIMPLIFIED_RULES
     batch.plan_url += f"?batch_of={batch.year}"
     batch.base += "B3"

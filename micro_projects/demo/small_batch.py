@@ -35,6 +35,8 @@ class SmallBatch:
         self.code = f"{self.place}-{self.start.year}"
         self.base = f"/c/{self.place}/{self.start.year}"
         self.proposals: list[str] = []
+        self.money: dict[str, str] = {}
+        """Answers on the planning form, instead of its defaults."""
 
     def open_year(self) -> None:
         """Adopt and disclose the year's rules (C1)."""
@@ -45,6 +47,7 @@ class SmallBatch:
             year=str(self.start.year),
             proposing_to=self.cut_off.isoformat(),
             preview="1",
+            **self.money,
         )
         moderator.send(plan, confirm="1")
         starts_at = self.start + timedelta(days=3, hours=6)

@@ -12,6 +12,7 @@ from micro_projects.web.formatting import ZONE
 
 LEAD_TIME = timedelta(weeks=5)
 """How long before the end of a year the script must start, for its cut-off to fall within that year."""
+_BUDGET = 8_000
 LESSON = "提前一天打电话提醒，再请志愿者接送，来的老人多了不少。"
 
 
@@ -20,6 +21,7 @@ def play(stage: Stage) -> None:
     today = stage.clock.at.astimezone(ZONE).date()
     friday = today + timedelta(weeks=4, days=4 - today.weekday())
     batch = SmallBatch(stage, friday, SMALL_IDEAS[:1])
+    batch.money = batches.build_money_rules(_BUDGET)
     batch.open_year()
     batch.collect_proposals()
     batch.decide()

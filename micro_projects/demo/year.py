@@ -25,6 +25,7 @@ from micro_projects.demo import (
     viewpoints,
     watching,
 )
+from micro_projects.demo.casting import VISITOR
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.stage import Stage
 from micro_projects.proposals.proposal import queries as proposal_queries
@@ -65,10 +66,13 @@ class Year:
         self.base = f"/c/{self.place}/{year}"
         self.planned = stage.clock.at
         self.codes: dict[str, Idea] = {}
+        self.first_days = FIRST_DAYS
+        self.money = MONEY
         self.rules = _STANDARD_RULES
         """Answers on the planning form."""
         self.plan_url = f"/c/{self.place}/cycles/new"
-        self._votes = cycle(_VOTES if stage.app.extensions["settings"].demo else [(13, 2, 1)])
+        self._is_demo = stage.app.extensions["settings"].demo
+        self._votes = cycle(_VOTES if self._is_demo else [(13, 2, 1)])
 
     def choose_votes(self, _page_text: str) -> meeting.Counts:
         """Return the council's votes on the next proposal. In the demo they differ from item to item."""
@@ -109,14 +113,14 @@ class Year:
     def plan_cycle(self) -> None:
         """Demo step: put the cycle's plan before the council (C1)."""
         stage = self.stage
-        days = {name: f"{self._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()}
+        days = {name: f"{self._day(n):%Y-%m-%d}" for name, n in self.first_days.items()}
         with stage.app.app_context():  # holidays lengthen the notice of the rules
             earliest = find_earliest_start(Ruleset(), Ruleset(), stage.clock.at)
         days["proposing_from"] = max(days["proposing_from"], earliest.isoformat())
         plan = stage.by("moderator").submit(
             self.plan_url,
             year=str(self.year),
-            **MONEY,
+            **self.money,
             **self.rules,
             preview="1",
             **days,
@@ -127,7 +131,7 @@ class Year:
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:
         """Demo step: submit and second one proposal `every` so many days (P1–P3).
 
-        With over six ideas, the last but one gets too few seconds.
+        With over six ideas, the last but one gets too few seconds. In the demo, popular ideas get more than they need.
         """
         stage = self.stage
         stage.go(self._at("proposing_from", 10))
@@ -138,8 +142,10 @@ class Year:
             mapping.put_on_map(stage, author, code, idea.title)
             self.codes[code] = idea
             lacks_support = len(ideas) > 6 and n == len(ideas) - 1
-            seconders = [f"resident{(n + 7 * k) % 60 + 1:02d}" for k in range(1, 3 if lacks_support else 6)]
-            proposing.second(stage, code, seconders)
+            count = max(5, 2 * idea.liked - 2 - n % 4) if self._is_demo else 5
+            logins = (f"resident{(n + 7 * k) % 60 + 1:02d}" for k in range(1, 17))
+            seconders = [login for login in logins if not (self._is_demo and login == VISITOR)]
+            proposing.second(stage, code, seconders[: 2 if lacks_support else count])
             stage.pass_days(every)
         stage.stand(self.base)
 
@@ -269,4 +275,4 @@ class Year:
 
     def _at(self, phase: str, hour: int) -> datetime:
         """Return the given local hour on the first day of the demo cycle's `phase`."""
-        return datetime.combine(self._day(FIRST_DAYS[phase]).date(), time(hour), ZONE)
+        return datetime.combine(self._day(self.first_days[phase]).date(), time(hour), ZONE)

@@ -4,18 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
+from math import ceil
 
 from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import map_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.demo import batches as batch_steps
-from micro_projects.demo import deliberating, funding, proposing, resolving
+from micro_projects.demo import deliberating, funding, mapping, proposing, resolving
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.keywords import mentions_any
 from micro_projects.demo.known_ideas import KNOWN
@@ -27,6 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals import expired_drafts, notice_queries
 from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.prior_review import queries as prior_review_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.endings import ENDED_STATES
@@ -38,6 +41,7 @@ from micro_projects.web.formatting import ZONE
 # In yuan: the price of a proposal without an estimate, and the least that staff assess.
 USUAL_PRICE = 30_000
 LOWEST_PRICE = 1_000
+_TOP_UP_STEP = 10_000
 _SMALL_PRICE = 4_000
 """Instead of the usual price, where it lets the proposal take the simplified procedure."""
 KIND_WORDS = {
@@ -122,7 +126,7 @@ def plan_support(community: Community) -> Iterator[Task]:
 
 
 def plan_comments(community: Community) -> Iterator[Task]:
-    """Have a neighbour comment on each of the visitor's proposals."""
+    """Have a neighbour comment on each of the visitor's proposals, and a worker put it on the map."""
     commented = exists().where(
         Comment.proposal_id == Proposal.id, Comment.author_id.not_in(community.visitor_ids)
     )
@@ -133,6 +137,8 @@ def plan_comments(community: Community) -> Iterator[Task]:
         yield community.plan_form(
             proposal.code, community.residents[0], url, "/comments", stance="for", text=text
         )
+        if map_queries.in_force(community.place_id) and location_queries.newest(proposal.id) is None:
+            yield Task(proposal.code, partial(mapping.pin_visitors_proposal, community.stage, proposal.code))
 
 
 def plan_screening(community: Community) -> Iterator[Task]:
@@ -229,9 +235,9 @@ def plan_top_ups(community: Community) -> Iterator[Task]:
             base = "/c/{place}/{year}".format(**batch.url_args)
             document = f"青财预〔{batch.year}〕{community.now:%j%H}号"
             reason = "本年度资金已经安排完，追加本批所需。"
+            yuan = ceil(lacking.fen / 100 / _TOP_UP_STEP) * _TOP_UP_STEP
             yield Task(
-                proposal.code,
-                partial(funding.top_up, community.stage, base, lacking.plain(), document, reason),
+                proposal.code, partial(funding.top_up, community.stage, base, str(yuan), document, reason)
             )
 
 
