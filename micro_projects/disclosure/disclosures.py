@@ -218,7 +218,9 @@ CODES = {
     "corrected_record": {
         "attendance": N_("到会名单"),
         "contract": N_("合同金额和日期"),
+        "location": N_("地点"),
         "minutes": N_("会议纪要"),
+        "note": N_("补充说明"),
         "notice": N_("公示文字"),
         "posting": N_("张贴报告"),
         "price": N_("核定价格"),

@@ -1,4 +1,4 @@
-"""Correcting a proposal's title."""
+"""Correcting the title and place that a proposal shares with its project, and adding notes to them."""
 
 from __future__ import annotations
 
@@ -12,18 +12,21 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import queries as correction_queries
+from micro_projects.disclosure.corrections.notes import Note, read_location
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
-from micro_projects.disclosure.masks.rules import HIDDEN
+from micro_projects.disclosure.corrections.rules import NOTE, UNCHANGED, annotate_place, get_recorded_place
+from micro_projects.disclosure.masks.rules import HIDDEN, has_placeholder
 from micro_projects.disclosure.notices.correctable import list_retitled_notices
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
-from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.procedure import UNSCREENED
+from micro_projects.proposals.proposal.queries import cycle_of
 from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
 from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web.i18n.messages import build_message
@@ -33,17 +36,17 @@ RETITLED = N_("工作人员已更正您的提案%(code)s的标题，请查看。
 TITLE_HIDDEN = Refusal(
     "title_hidden", N_("提案已隐藏，不能单独更正标题。"), N_("请在立项后补充项目的公开说明。")
 )
+_PLACE_HIDDEN = Refusal("place_hidden", N_("原地点已隐藏，不能单独更正。"), N_("请添加补充说明。"))
+_ON_BALLOT = Refusal(
+    "note_on_ballot",
+    N_("居民投票期间，不能更正地点或添加补充说明。"),
+    N_("请在结果公示后办理。如错误会影响投票，可提出动议，宣布本轮表决作废。"),
+)
 
 
 @dataclass
-class Title(Correctable):
-    """The title that a proposal shares with its project. From screening on, opinions and votes rest on a hashed
-    version, so the new title is an annotation (invariant 3).
-    """
-
-    kind = "title"
+class _SharedRecord(Correctable):
     roles = frozenset({"worker", "officer", "moderator"})
-    hint = N_("仅用于更正标题笔误；如事项内容有变，请修改提案或提出变更。")
 
     rows: Sequence[Any]
     """The proposal, its project, or both."""
@@ -51,6 +54,20 @@ class Title(Correctable):
     @property
     def _proposal(self) -> Proposal | None:
         return next((row for row in self.rows if isinstance(row, Proposal)), None)
+
+    def list_interested(self) -> Collection[int]:
+        """Return the authors, contractors and their households."""
+        return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
+
+
+@dataclass
+class Title(_SharedRecord):
+    """The title that a proposal shares with its project. From screening on, opinions and votes rest on a hashed
+    version, so the new title is an annotation (invariant 3).
+    """
+
+    kind = "title"
+    hint = N_("仅用于更正标题笔误；如事项内容有变，请修改提案或提出变更。")
 
     def list_fields(self) -> Sequence[Field]:
         """Return the title."""
@@ -69,10 +86,6 @@ class Title(Correctable):
             and not proposal.seconds
             and by.id in (proposal.entered_by, proposal.author_id)
         )
-
-    def list_interested(self) -> Collection[int]:
-        """Return the authors, contractors and their households."""
-        return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Say whether the title becomes an annotation."""
@@ -114,8 +127,80 @@ class Title(Correctable):
             disclosure_hookspecs.title_corrected.emit(row.KIND, row.id, now)
 
 
+class _SharedNote(_SharedRecord, Note):
+    def find_obstacle(self) -> Refusal | None:
+        """Refuse while residents vote: a note could campaign, and all must see the same ballot."""
+        proposal = self._proposal
+        if proposal is None or proposal.state != "on_ballot":
+            return None
+        ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
+        return None if ruleset.resolve_by == "council" else _ON_BALLOT
+
+    def list_witnesses(self) -> Collection[int]:
+        """Return the authors."""
+        return authors(self._proposal.id) if self._proposal else ()
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Mark the proposal and the project."""
+        for row in self.rows:
+            row.subject.is_corrected = True
+        super().apply(by, edit, now)
+
+
+class _Location(_SharedNote):
+    """A note of the actual place. The hashed text stays (invariant 3), and is quoted beside it."""
+
+    kind = "location"
+    heading = Correctable.heading
+    needs_reason = True
+    hint = N_("仅用于地点写错的情况，原地点将注明在旁。如要改到别处实施，请修改提案或提出变更。")
+
+    @property
+    def _recorded(self) -> str:
+        if proposal := self._proposal:
+            return db.session.get_one(ProposalVersion, (proposal.id, proposal.version)).location
+        return get_recorded_place(self.rows[0].location)
+
+    def list_fields(self) -> Sequence[Field]:
+        """Return the place as it reads now."""
+        return [Field("location", N_("地点"), "line", read_location(self.rows[-1].subject, self._recorded))]
+
+    def find_obstacle(self) -> Refusal | None:
+        """Also refuse if the recorded place cannot be shown beside the note."""
+        return _PLACE_HIDDEN if has_placeholder(self._recorded) else super().find_obstacle()
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """Put the recorded place beside the actual one."""
+        place = annotate_place(edit.values["location"], self._recorded)
+        require(place != self.list_fields()[0].value, UNCHANGED)
+        if self._proposal:
+            require_no_vote(self._proposal)
+        return replace(super().assess(edit, now), derived={"location": place})
+
+    def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
+        """Return the notices that print the place."""
+        old = self.list_fields()[0].value
+        new = annotate_place(edit.values["location"], self._recorded)
+        return [
+            copy for row in self.rows for copy in list_retitled_notices(row.subject, old, new, "location")
+        ]
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Give the project its place."""
+        super().apply(by, edit, now)
+        self.follow_redaction(now)
+
+    def follow_redaction(self, now: datetime) -> None:
+        """Give the project its place, without a redacted note."""
+        project = self.rows[0]
+        if project is not self._proposal and not has_placeholder(project.location):
+            project.location = read_location(project.subject, self._recorded)
+            disclosure_hookspecs.title_corrected.emit(project.KIND, project.id, now)
+
+
 def read_corrected(proposal: Proposal, text: Text, reason: str | None = None) -> tuple[Text, str | None]:
-    """Return a proposal's text and screening reason without the typos that were corrected in its notices."""
+    """Return a proposal's text and screening reason with the note on its place and its notices' corrections."""
+    text = replace(text, location=read_location(proposal.subject, text.location))
     for published in correction_queries.list_published_in_notices(proposal.subject):
         for change in published.facts["changes"]:
             name = change["field"].rpartition("-")[2]
@@ -138,6 +223,17 @@ def build_title(rows: Sequence[Any], endpoint: str) -> Title:
     return Title(first.subject, first.code, rows[-1].id, build_message(N_("标题")), page, rows)
 
 
+def list_shared_records(rows: Sequence[Any], endpoint: str) -> list[Correctable]:
+    """Return the title, place and note of these rows."""
+    title = build_title(rows, endpoint)
+    owner = (title.subject, title.code, title.record_id)
+    return [
+        title,
+        _Location(*owner, build_message(N_("地点")), title.page, rows),
+        _SharedNote(*owner, build_message(NOTE), title.page, rows),
+    ]
+
+
 def list_proposal_records(subject: SubjectRow) -> list[Correctable]:
-    """Return a proposal's title. Once there is a project, that declares it for both."""
-    return [build_title([db.session.get_one(Proposal, subject.id)], "proposals.proposal")]
+    """Return a proposal's own records. Once there is a project, that declares them for both."""
+    return list_shared_records([db.session.get_one(Proposal, subject.id)], "proposals.proposal")

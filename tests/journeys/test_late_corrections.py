@@ -1,11 +1,14 @@
 """A six-person council finds a wrong figure after it took effect, and puts it right without a false entry."""
 
+import csv
 import io
 
 import pytest
-from journeys.test_small_council_year import BATCH, STEPS, TEA, Year
+from journeys.test_small_council_year import BATCH, BENCHES, STEPS, TEA, Year
 
-from builders.sole_community import PLACE
+from builders.sole_community import HOLDERS, PLACE
+from micro_projects.demo.visitor import Stuck, Visitor
+from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
@@ -39,7 +42,94 @@ def correct_claim(year, number, amount):
     year.wait(minutes=5)
 
 
-def test_vote_and_settled_claim_are_corrected_on_the_public_pages(app, clock, tmp_path):
+def read_rows(year, table):
+    response = year.residents[0].client.get(f"/open-data/{PLACE}/2026/{table}.csv")
+    return list(csv.DictReader(io.StringIO(response.content.decode("utf-8-sig"))))
+
+
+def note_wrong_place(year):
+    reader, history, place = (
+        Visitor(year.residents[0].client),
+        f"/corrections/{BENCHES}",
+        "8栋楼前（原记录：3栋楼前）",
+    )
+    note = "长椅装在<b>花坛</b>旁，发票上的地址写错了。"
+    link = Visitor(year.staff["worker"].client).get(f"/projects/{BENCHES}").link("/note/1")
+    year.submit("worker", link, **{"new-note": note})
+    assert note not in reader.get(f"/projects/{BENCHES}").text + reader.get(history).text
+    year.submit("officer", history, "/1")
+    for kind, value, number in (("location", "8栋楼前", 2), ("title", "添置四张座椅", 3)):
+        year.submit("worker", f"{history}/{kind}/1", reason="居民来电指出。", **{f"new-{kind}": value})
+        year.submit("officer", history, f"/{number}")
+    year.wait(minutes=5)
+    for record in ("projects", "proposals"):
+        page = reader.get(f"/{record}/{BENCHES}").text
+        assert all(text in page for text in (note, place, f"{HOLDERS['worker']}提出", HOLDERS["officer"]))
+        body = reader.client.get(f"/api/v1/{record}/{BENCHES}").json()
+        assert (body["notes"], body["location"]) == ([note], place)
+        assert {row["code"]: row["location"] for row in read_rows(year, record)}[BENCHES] == place
+    for kind in ("D1", "D2", "D3"):
+        page = reader.get(f"/notices/{BATCH}-{kind}")
+        assert f'href="{history}"' in page.html
+        assert "添置四张座椅" in page.text
+        assert "添置四张长椅" not in page.text.partition("公示全文")[0]
+        assert (place in page.text) == (kind != "D3")
+        assert "3栋楼前" not in page.text.replace(place, "")
+    for code in (BATCH, f"{BATCH}-D3"):
+        assert year.staff["worker"].client.get(f"/corrections/{code}/note/1").status_code == 404
+    assert reader.get(f"/projects/{BENCHES}/dossier.pdf").file.startswith(b"%PDF")
+
+
+def correct_attendance(year, session):
+    reader, history = Visitor(year.residents[0].client), f"/corrections/{session}"
+    form = f"{history}/attendance/1"
+    boxes = [name for name in year.staff["worker"].get(form).form().choices if name.startswith("new-present")]
+
+    def submit_box(box, value, number, confirmer="affairs"):
+        year.submit("worker", form, reason="签到表上没有签名。", **{box: value})
+        year.submit(confirmer, history, f"/{number}")
+        year.wait(minutes=5)
+
+    submit_box(boxes[-1], "", 2)
+    minutes = reader.get(f"/sessions/{session}/minutes").text
+    assert "在场有表决权5人，赞成达到3票为通过。赞成4票，反对1票" in minutes
+    assert "赞成6票" not in minutes
+    assert "赞成4票，反对1票" in reader.get(f"/proposals/{TEA}").text
+    assert "通过需3票" in reader.get(f"/proposals/{TEA}").text
+    assert "到会5人" in reader.get(f"/sessions/{session}").text
+    counts = [
+        (row["yes"], row["no"], row["entitled"])
+        for row in read_rows(year, "decisions")
+        if row["session"] == session
+    ]
+    assert counts == [("4", "1", "5"), ("5", "0", "5"), ("5", "0", "5"), ("0", "5", "5")]
+    submit_box(boxes[-1], "y", 3)
+    assert "赞成5票，反对1票" in reader.get(f"/proposals/{TEA}").text
+
+    year.submit("affairs", f"/sessions/{session}/disputes", "/new", reason="会议不在活动室。")
+    year.submit("moderator", f"{history}/note/1", **{"new-note": "会议因停电改在凉亭召开。"})
+    year.submit("officer", history, "/4")
+    for path in (
+        f"/sessions/{session}",
+        f"/sessions/{session}/minutes",
+        f"/proposals/{TEA}",
+        f"/api/v1/sessions/{session}",
+    ):
+        response = reader.client.get(path)
+        assert "改在凉亭" in (str(response.json()) if "api" in path else response.text)
+    with pytest.raises(Stuck, match="记录尚未更正"):
+        Visitor(year.staff["district"].client).submit(
+            f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="见说明。"
+        )
+
+    submit_box(boxes[-1], "", 5)
+    submit_box(boxes[-2], "", 6)
+    submit_box(boxes[-3], "", 7, "district")
+    assert reader.get(f"/sessions/{session}/minutes").text.count("。表决无效，须重新表决。") == 4
+    assert f"/c/{PLACE}/sessions/new" in year.staff["moderator"].get("/desk").text
+
+
+def test_vote_claim_place_and_attendance_are_corrected_on_the_public_pages(app, clock, tmp_path):
     year = Year(app, clock)
     for play in (year.open, year.propose, year.decide, year.deliver):
         play()
@@ -55,6 +145,10 @@ def test_vote_and_settled_claim_are_corrected_on_the_public_pages(app, clock, tm
         correct_claim(year, number, amount)
         assert f"支出¥{total}" in reader.get(f"/c/{PLACE}").text
         assert f"已报销¥{total}" in reader.get(f"/projects/{TEA}/account").text
+
+    note_wrong_place(year)
+    correct_attendance(year, session)
+    make_due(app)
 
     with app.app_context():
         stamp_newest_migration(app.extensions["settings"].database_url)

@@ -18,6 +18,7 @@ from micro_projects.api.v1.schemas import (
     Body,
     Choice,
     Flag,
+    Notes,
     PageUrl,
     PhotoUrl,
     Reference,
@@ -70,6 +71,7 @@ class ProjectDetail(Project):
     """A project with its progress, which an imported one lacks."""
 
     corrections_url = PageUrl("notices.show_corrections")
+    notes = Notes()
     location = fields.String()
     contractor = fields.String(allow_none=True)
     contract_fen = fields.Integer(allow_none=True, **describe("The latest contract, with its variations."))

@@ -25,6 +25,7 @@ from micro_projects.api.v1.schemas import (
     Code,
     Created,
     Event,
+    Notes,
     PageUrl,
     PhotoUrl,
     Position,
@@ -147,6 +148,7 @@ class ProposalDetail(Proposal, ProposalOutcomes):
         include = {name: fields.String() for name in FIELD_SPECS}
 
     corrections_url = PageUrl("notices.show_corrections")
+    notes = Notes()
     batch = fields.String(allow_none=True, **describe("Null while it waits in the project pool."))
     author = fields.String()
     co_authors = fields.List(fields.String(), **describe("The authors of proposals merged into it."))

@@ -12,6 +12,7 @@ from marshmallow.utils import get_value
 from marshmallow.validate import OneOf, Range, Regexp
 
 from micro_projects.community.places.coordinates import SYSTEMS, convert_to_wgs84
+from micro_projects.disclosure.corrections.queries import list_notes
 
 MICRODEGREES = 1_000_000
 OPTIONAL = "x-optional"
@@ -125,6 +126,20 @@ class PageUrl(fields.Function):
         super().__init__(
             lambda row: build_url(endpoint, **{argument: get_value(row, "code")}),
             metadata={"type": "string", "description": "The web page."},
+        )
+
+
+class Notes(fields.Function):
+    """The notes published on a record."""
+
+    def __init__(self) -> None:
+        """Read them by the object's code."""
+        description = (
+            "Notes that two people published beside it, oldest first. They change no text or figure."
+        )
+        super().__init__(
+            lambda row: [text for text, _published in list_notes(get_value(row, "code"))],
+            metadata={"type": "array", "items": {"type": "string"}, "description": description},
         )
 
 

@@ -9,7 +9,7 @@ from marshmallow import Schema, fields
 from micro_projects.api.blueprint import v1
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import CommunityQuery, build_page, define_page
-from micro_projects.api.v1.schemas import Choice, PageUrl, StateLabel, describe
+from micro_projects.api.v1.schemas import Choice, Notes, PageUrl, StateLabel, describe
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions import rules, stored_messages
 from micro_projects.web.access import allow
@@ -41,6 +41,7 @@ class SessionDetail(Session):
     """A session with its agenda and minutes."""
 
     corrections_url = PageUrl("notices.show_corrections")
+    notes = Notes()
     agenda = fields.List(fields.Nested(AgendaItem))
     minutes = fields.List(fields.String(), **describe("Paragraphs; empty until the minutes are published."))
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Any, NamedTuple
 
 from flask import render_template
@@ -18,6 +19,7 @@ from micro_projects.deliberation.council.sessions import outcomes
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.deliberation.council.summaries.models import DiscussionSummary
+from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.notices import current_text
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
@@ -54,13 +56,18 @@ def list_decisions(proposal_id: int) -> list[CouncilDecision]:
     """Return the council's decisions on a proposal, newest first."""
     decisions: dict[int, CouncilDecision] = {}
     rows = db.session.execute(*_select_motions(proposal_id))
+    is_reworded = cache(lambda code: bool(list_published(code, "minutes", "attendance")))
     for item, motion, session, name, points, paper, is_revised in rows:
         if outcomes.is_decision(motion):
             decision = decisions.setdefault(
                 motion.id, CouncilDecision(outcomes.Outcome(item, motion), session, [])
             )
             reasons = Proceedings.from_json(paper).get_grounds(item.number) if paper else points
-            if reasons and not is_revised and not session.subject.is_corrected:
+            if (
+                reasons
+                and not is_revised
+                and not (session.subject.is_corrected and is_reworded(session.code))
+            ):
                 decision.speeches.append((name or _("主要理由"), reasons))
     return list(decisions.values())
 

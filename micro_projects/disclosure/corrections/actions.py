@@ -68,7 +68,7 @@ def request_correction(
             by, "correction.edit", _get_ref(record.subject), now, record=record.kind
         )
         return None
-    require(edit.reason, rules.REASON_NEEDED)
+    require(edit.reason or not record.needs_reason, rules.REASON_NEEDED)
     correction = _store_correction(record, edit, assessment, now)
     _write_audit_entry(by, "correction.request", correction, now)
     if edit.is_clerical:
@@ -89,7 +89,7 @@ def require_second_person(by: Actor, correction: Correction, path: str, now: dat
     """Raise `Refused` unless `by` may confirm a correction, and could not be its requester under another name."""
     require(by.id not in correction.barred_ids, rules.SECOND_PERSON)
     require(by.holds(correction.confirming_roles, path), NOT_ALLOWED)
-    if correction.kind in rules.MONEY_RECORDS or any(
+    if correction.kind in rules.MONEY_RECORDS | rules.NOTE_RECORDS or any(
         isinstance(new, int) for _old, new in json.loads(correction.changes).values()
     ):  # money, attendance
         people_actions.require_independent_signer(by, now)

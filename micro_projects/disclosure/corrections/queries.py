@@ -128,6 +128,14 @@ def load_new_values(code: str, *kinds: str) -> dict[str, Any]:
     return {name: WITHHELD if isinstance(value, RedactedText) else value for name, value in values.items()}
 
 
+def list_notes(code: str) -> list[tuple[str, PublishedCorrection]]:
+    """Return the notes on a record, oldest first, with a placeholder for a redacted text."""
+    return [
+        (rules.read_new_values(published.facts.get("changes", ())).get("note") or WITHHELD, published)
+        for published in list_published(code, "note")
+    ]
+
+
 def load_checked_texts(record: Correctable) -> dict[str, str]:
     """Return what fields said before their latest run of one-person corrections, so that small edits add up."""
     texts: dict[str, str] = {}

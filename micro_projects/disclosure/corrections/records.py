@@ -13,7 +13,7 @@ from micro_projects.disclosure.corrections.rules import STAFF
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
-from micro_projects.kernel.refusal import Refusal
+from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.web.i18n.messages import Sentence
 
 TEXT_TYPES = ("line", "text", "code")
@@ -76,6 +76,9 @@ class Correctable(ABC):
     roles: ClassVar[frozenset[str]]
     """Who may ask for a correction."""
     hint: ClassVar[str] = ""
+    heading: ClassVar[str] = N_("更正%(record)s")
+    """The message id of its form's title and of the links to it."""
+    needs_reason: ClassVar[bool] = True
     announcement: ClassVar[str] = ""
     """The message id of its log entry, if "was wrong and is corrected" would mislead."""
     allows_clerical: ClassVar[bool] = True

@@ -15,6 +15,10 @@ MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3
 MONEY_RECORDS = frozenset({"contract", "receipt"})
 """Any of their fields can move money: a date decides a penalty, and a new number frees an unpaid receipt."""
+NOTE_RECORDS = frozenset({"note", "location"})
+"""No record backs them, so that they are worth only as much as their second person."""
+NOTE = N_("补充说明")
+_RECORDED = "（原记录："  # zh only
 STAFF = frozenset({"worker", "officer", "moderator", "finance", "affairs", "district"})
 
 NO_RECORD = Refusal(
@@ -37,6 +41,17 @@ SECOND_PERSON = Refusal(
     N_("请由另一位同事确认。"),
     403,
 )
+
+
+def annotate_place(actual: str, recorded: str) -> str:
+    """Return the actual place with the recorded one beside it, whatever `actual` claims was recorded."""
+    actual = actual.partition(_RECORDED)[0].strip()
+    return recorded if actual in ("", recorded) else f"{actual}{_RECORDED}{recorded}）"  # zh only
+
+
+def get_recorded_place(place: str) -> str:
+    """Return a place without its note."""
+    return place.partition(_RECORDED)[2][:-1] or place
 
 
 def read_new_values(changes: Iterable[Mapping[str, Any]]) -> dict[str, Any]:

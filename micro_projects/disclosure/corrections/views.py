@@ -87,7 +87,9 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
         raise Refused(obstacle)
     fields = _list_inputs(record)
     is_draft = record.is_own_draft(by)
-    form = build_correction_form(fields, is_draft=is_draft, allows_clerical=record.allows_clerical)
+    form = build_correction_form(
+        fields, is_draft=is_draft or not record.needs_reason, allows_clerical=record.allows_clerical
+    )
 
     @guard_edit(form, lambda: _read_inputs(_list_inputs(queries.get_record(code, kind, number))))
     def save(at: datetime) -> str:
@@ -147,6 +149,9 @@ def may_correct(path: str, roles: Sequence[str] = ("worker", "officer", "moderat
     """Return whether to offer the current user a link to the correction form."""
     viewer = get_actor_or_none()
     return viewer is not None and viewer.holds(frozenset(roles), path)
+
+
+bp.add_app_template_global(queries.list_notes)
 
 
 def _find_title(records: Sequence[Correctable]) -> str:

@@ -103,7 +103,9 @@ def block(
             continue
         # show a proposal's text inline rather than as a nested block
         if key == "text" and isinstance(value, dict):
-            corrected = {"title": facts["title"]} if facts.get("title") and "title" in value else {}
+            corrected = {
+                name: facts[name] for name in ("title", "location") if facts.get(name) and name in value
+            }
             text_block = block(value | corrected, at=at.under(key))
             lines += text_block.lines
             prose += text_block.prose

@@ -276,6 +276,7 @@ class ListedSubject(NamedTuple):
     open: int
     only_over: bool = False
     """Whether no step was waiting for the notice when it ended."""
+    is_corrected: bool | None = None
 
 
 def subjects(notice_id: int) -> Sequence[ListedSubject]:
@@ -308,6 +309,7 @@ def _select_notice_subjects(notice_id: int) -> Executable:
         select(
             SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, open_count, only_over
         )
+        .add_columns(SubjectRow.is_corrected)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
         .where(NoticeSubject.notice_id == notice_id)
         .order_by(SubjectRow.code)

@@ -39,26 +39,29 @@ _FIXED_KEYS = frozenset({"pack", "period", "projects", "motion"})
 """Frozen rules, counted results and what was put to the vote."""
 _QUOTED_KEYS = frozenset({"comments", "opinions"})
 """Other people's words, which have records of their own."""
+_CHOICES = {"yes": N_("赞成"), "no": N_("反对"), "abstain": N_("弃权")}
 RESTARTS = N_("这项更正可能影响是否提出异议，公示期从更正之日起重新计算。")
 KEEPS_PERIOD = N_("公示期不变。")
 REPOST = N_("公示%(notice)s已更正，请重新打印并替换公告栏上的原公示。")
 FIGURES_FIXED = Refusal(
     "notice_figures_fixed",
     N_("公示正文中的金额、票数、日期和编号来自原始记录，不能仅在公示中修改。"),
-    N_("请到相应提案或项目的页面更正。如表决结果或中选结果有误，请提出异议。"),
+    N_("请到相应提案或项目的页面更正或添加补充说明。如表决结果或中选结果有误，请提出异议。"),
     422,
 )
 RECORD_FIXED = Refusal(
     "notice_record_fixed",
     N_("公示中的单位、办理方式、理由和结论来自原始记录，不能单独修改。此处仅可更正错别字。"),
-    N_("请到相应提案或项目的页面更正。如表决结果或中选结果有误，请提出异议。"),
+    N_("请到相应提案或项目的页面更正或添加补充说明。如表决结果或中选结果有误，请提出异议。"),
     422,
 )
 CONTRADICTS = N_("更正后的公示正文可能与原始记录不符。按原始记录应为：%(summary)s")
 PROPOSAL_TEXT_FIXED = Refusal(
     "notice_proposal_text_fixed",
     N_("公示中的提案原文仅可更正错别字。"),
-    N_("如需修改内容，请提案人在商议阶段修改提案。"),
+    N_(
+        "如地点有误或需要说明情况，请到提案页面更正地点或添加补充说明。如需修改内容，请提案人在商议阶段修改提案。"
+    ),
     422,
 )
 
@@ -103,6 +106,7 @@ class NoticeText(Correctable):
                 )
         if facts and "days_late" in facts:
             fields.append(Field("days_late", LABELS["days_late"], "count", facts["days_late"], derived=True))
+        fields += _iter_copied_fields(facts or {})
         return fields if entry.sentence_facts and not has_placeholder(summary) else fields[1:]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
@@ -111,7 +115,7 @@ class NoticeText(Correctable):
             self._require_agreement(edit.values)
         if not extension_actions.is_running(self.notice, now):
             return Assessment()
-        return Assessment([build_message(KEEPS_PERIOD if edit.is_clerical else RESTARTS)])
+        return Assessment([build_message(RESTARTS if _may_prompt_objections(edit) else KEEPS_PERIOD)])
 
     def _require_agreement(self, values: Mapping[str, str]) -> None:
         """Compare the new texts with the published ones, so that small corrections cannot add up."""
@@ -150,13 +154,13 @@ class NoticeText(Correctable):
         notice = self.notice
         notice.corrected_at = now
         codes = {field.about for field in self.list_fields() if field.name in edit.values}
-        for proposal in db.session.scalars(
-            select(SubjectRow).where(SubjectRow.kind == "proposal", SubjectRow.code.in_(codes))
+        for subject in db.session.scalars(
+            select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project")), SubjectRow.code.in_(codes))
         ):
-            proposal.is_corrected = True
+            subject.is_corrected = True
         if not extension_actions.is_running(notice, now):
             return
-        if not edit.is_clerical:
+        if _may_prompt_objections(edit):
             extension_actions.restart_after_correction(by, notice, now)
         workers = {holder.person_id for holder in people_queries.holders(notice.path, now, ("worker",))}
         inbox.send_notification(
@@ -205,6 +209,24 @@ class Posting(Correctable):
             replace_file(None if is_shared else old_id, edit.values["photo"])
 
 
+def _may_prompt_objections(edit: Edit) -> bool:
+    """Return whether an edit is more than a typo, or a recount that leaves every result as it was."""
+    return not edit.is_clerical and not all("-vote-" in name for name in edit.values)
+
+
+def _iter_copied_fields(facts: Mapping[str, Any]) -> Iterator[Field]:
+    """Yield the council's counts and the titles in a result, which only follow their own records."""
+    for index, row in enumerate(facts.get("proposals", ())):
+        for key, label in _CHOICES.items() if row.get("vote") else ():
+            name = f"proposals-{index}-vote-{key}"
+            yield Field(name, label, "count", row["vote"][key], row["proposal"], derived=True)
+    for index, row in enumerate(facts.get("projects", ())):
+        if row.get("title"):
+            yield Field(
+                f"projects-{index}-title", LABELS["title"], "line", row["title"], row["code"], derived=True
+            )
+
+
 def _iter_texts(facts: Any, path: str = "", about: str = "") -> Iterator[tuple[str, str, str, str]]:
     """Yield (path, key, proposal's code, text) for each string in a notice's facts."""
     if isinstance(facts, list):
@@ -250,23 +272,43 @@ def list_notice_records(notice: Notice) -> list[Correctable]:
 
 
 def list_retitled_notices(
-    subject: SubjectRow, old: str, new: str
+    subject: SubjectRow, old: str, new: str, key: str = "title"
 ) -> list[tuple[Correctable, Mapping[str, Any]]]:
-    """Return the notices that print a subject's `old` title, each with the texts that have the `new` one."""
+    """Return the notices that print a subject's `old` title or other `key`, each with the texts as they should be."""
     copies: list[tuple[Correctable, Mapping[str, Any]]] = []
     for notice in log_queries.of_subject(subject.id):
         record = _build_notice_text(notice)
         values = {}
         for field in record.list_fields():
-            if field.name == SUMMARY:
+            if field.name == SUMMARY and key == "title":
                 text = field.value.replace(f"“{old}”", f"“{new}”").replace(
                     f"《{old}》", f"《{new}》"
                 )  # zh only
             else:
-                is_title = field.name.endswith("title") and field.about in ("", subject.code)
-                text = new if is_title and field.value == old else field.value
+                is_copy = field.name.endswith(key) and field.about in ("", subject.code)
+                text = new if is_copy and field.value == old else field.value
             if text != field.value:
                 values[field.name] = text
+        if values:
+            copies.append((record, values))
+    return copies
+
+
+def list_recounted_notices(
+    session: str, counts: Mapping[int, Mapping[str, int]]
+) -> list[tuple[Correctable, Mapping[str, Any]]]:
+    """Return the notices of a session's votes that differ from `counts`, which are by proposal id."""
+    by_code = {db.session.get_one(SubjectRow, key).code: figures for key, figures in counts.items()}
+    copies: list[tuple[Correctable, Mapping[str, Any]]] = []
+    for notice in dict.fromkeys(notice for key in counts for notice in log_queries.of_subject(key)):
+        facts = page_queries.facts_of(page_queries.parts(log_queries.entry_of(notice))) or {}
+        record = _build_notice_text(notice)
+        values = {
+            field.name: count
+            for field in (record.list_fields() if facts.get("session") == session else ())
+            if (count := by_code.get(field.about, {}).get(field.name.partition("-vote-")[2]))
+            not in (None, field.value)
+        }
         if values:
             copies.append((record, values))
     return copies

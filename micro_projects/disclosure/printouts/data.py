@@ -61,6 +61,11 @@ def notice(
         lead=summary,
         note=_build_mask_note(parts)
         + _build_deadline_notes(notice_row)
+        + (
+            _("下列内容照录原文，与更正说明不一致的，以更正说明为准。")
+            if facts and facts.get("correction")
+            else ""
+        )
         + (describe_history(notice_row.code) if correction else ""),
         **content,
         period=_build_period_data(notice_row) if has_period else None,

@@ -42,6 +42,7 @@ def find_in_corrections(
         LogEntry.kind == ENTRY_KIND,
         LogEntry.place_id == entry.place_id,
         (LogEntry.subject_id == entry.subject_id)
+        | (LogEntry.issued_at == entry.issued_at)  # a correction's copies in a batch's notices
         | LogEntry.subject_code.in_([owners.get(name, "") for name in names]),
     )
     found: dict[LogEntry, set[str]] = {}
@@ -56,6 +57,20 @@ def find_in_corrections(
             if same:
                 found.setdefault(correction, set()).update(pair if facts["clerical"] else same)
                 repeated += [parts[name] for name in found[correction]]
+    return found | _find_noted_places(entry, redacted)
+
+
+def _find_noted_places(entry: LogEntry, texts: Collection[str]) -> dict[LogEntry, set[str]]:
+    """Return the parts in which later notices print a correction's place beside the hashed text."""
+    if entry.kind != ENTRY_KIND or entry.subject_kind not in ("proposal", "project"):
+        return {}
+    query = select(LogEntry).where(LogEntry.place_id == entry.place_id, LogEntry.issued_at >= entry.issued_at)
+    found: dict[LogEntry, set[str]] = {}
+    for notice in db.session.scalars(query.where(LogEntry.kind.startswith("notice.D"))).all():
+        parts = _load_texts(notice)
+        for row in json.loads(parts.get("facts", "{}")).get("proposals", ()):
+            if isinstance(place := row.get("location"), dict) and parts.get(place["part"]) in texts:
+                found[notice] = {place["part"]}
     return found
 
 

@@ -44,7 +44,7 @@ TELL_CONTRACTOR = N_("项目%(code)s登记的合同内容已更正，请与您�
 ACCOUNT_CLOSED = Refusal(
     "contract_closed",
     N_("项目已决算或终止，合同无法再更正。"),
-    N_("如有多付款项，请登记发现事项并予以追回。"),
+    N_("请添加补充说明，写明实际情况。如有多付款项，请登记发现事项并予以追回。"),
 )
 OVER_AWARD = Refusal(
     "correction_over_award",

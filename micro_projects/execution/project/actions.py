@@ -10,6 +10,7 @@ from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.funds import queries as funds_queries
@@ -65,6 +66,7 @@ def create_project(
     subject = audit_trail.new_subject(
         "project", proposal.code, proposal.place_id, proposal.path, proposal.cycle_id
     )
+    subject.is_corrected = proposal.subject.is_corrected  # they share one history
     assert proposal.cycle_id is not None
     ruleset = cycle_queries.by_id(proposal.cycle_id).pack
     project = Project(
@@ -74,7 +76,7 @@ def create_project(
         author_id=proposal.author_id,
         title=proposal.title,
         kind=proposal.kind,
-        location=location,
+        location=read_location(subject, location),
         approved=cost,
         asked=asked,
         cap=ruleset.cap(proposal.kind),

@@ -12,6 +12,8 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.proposals.correctable import read_corrected
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.text_fields import Text
 
@@ -46,10 +48,12 @@ def load_description(project: Project) -> dict[str, str]:
 
 
 def apply_description(project: Project, text: Text) -> Text:
-    """Return the approved text, with the project's description in place of what is hidden.
+    """Return the approved text as corrected, with the project's description in place of what is hidden.
 
     What the council reduced it to comes first.
     """
+    if project.subject.is_corrected and project.proposal_id:
+        text = read_corrected(db.session.get_one(Proposal, project.proposal_id), text)[0]
     described = load_description(project) if text.wish in PLACEHOLDERS else {}
     if described:
         text = replace(

@@ -21,7 +21,7 @@ AUTHOR_TOO_LATE = Refusal(
 TOO_LATE = Refusal(
     "point_too_late",
     N_("投票名单已确定或提案已办结，无法再修改地图上的位置。"),
-    N_("地图位置仅供参考，以提案中填写的地点为准。"),
+    N_("地图位置仅供参考。如提案中填写的地点也有误，可由工作人员在提案页面更正。"),
 )
 OFF_MAP = Refusal(
     "point_off_map",

@@ -14,6 +14,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
@@ -394,8 +395,14 @@ def reopen_advance(proposal_id: int, by: Actor, now: datetime) -> bool:
 
 
 def build_title_facts(proposal: Proposal) -> dict[str, str]:
-    """Return a corrected title for a notice, where it stands beside the hashed text."""
-    return {"title": mark_user_text(proposal.title)} if proposal.subject.is_corrected else {}
+    """Return a corrected title and place for a notice, where they stand beside the hashed text."""
+    if not proposal.subject.is_corrected:
+        return {}
+    recorded = queries.version(proposal.id, proposal.version).location
+    place = read_location(proposal.subject, recorded)
+    return {"title": mark_user_text(proposal.title)} | (
+        {} if place == recorded else {"location": mark_user_text(place)}
+    )
 
 
 def _filter_still_deferred(proposals: Sequence[Proposal]) -> list[Proposal]:

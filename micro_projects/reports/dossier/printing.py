@@ -17,6 +17,7 @@ from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.disclosure.corrections.links import build_history_url, describe_history
+from micro_projects.disclosure.corrections.queries import list_notes
 from micro_projects.disclosure.corrections.rules import ENTRY_KIND, read_new_values
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.notices import display, page_queries
@@ -87,6 +88,7 @@ def render_dossier(project: Project, now: datetime, *, for_staff: bool = False) 
         ]
         if any(entry.kind == ENTRY_KIND and entry.subject_code == project.code for entry in entries.values()):
             cover.append([_("更正记录"), build_history_url(project.code)])
+        cover += [[_("补充说明"), text] for text, _published in list_notes(project.code)]
         data = frame(_("项目档案"), place.name, project.code) | {
             "cover": cover,
             "chapters": chapters,

@@ -7,7 +7,9 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, and_, func, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
@@ -49,9 +51,17 @@ _SAME_TEXT = and_(
 
 
 def lines(round_id: int) -> Sequence[BallotLine]:
-    """Return the round's projects that are not withdrawn, in frozen order. One query."""
+    """Return the round's projects that are not withdrawn, in frozen order. Only corrected ones cost a query."""
     rows = db.session.connection().execute(*_select_ballot_lines(round_id)).all()
-    return list({row[1]: BallotLine._make(row) for row in rows}.values())
+    by_code = {}
+    for *values, corrected_id in rows:
+        line = BallotLine._make(values)
+        if corrected_id:
+            line = line._replace(
+                location=read_location(db.session.get_one(SubjectRow, corrected_id), line.location)
+            )
+        by_code[line.code] = line
+    return list(by_code.values())
 
 
 @built_once
@@ -67,6 +77,9 @@ def _select_ballot_lines(round_id: int) -> Executable:
             func.coalesce(ProposalVersion.kind, ""),
             func.coalesce(ProposalVersion.location, ""),
             func.coalesce(photo_queries.first(RoundProject.proposal_id), ""),
+            select(SubjectRow.id)
+            .where(SubjectRow.id == RoundProject.proposal_id, SubjectRow.is_corrected)
+            .scalar_subquery(),
         )
         .outerjoin(ProposalVersion, _SAME_TEXT)
         .where(RoundProject.round_id == round_id, ~RoundProject.withdrawn)

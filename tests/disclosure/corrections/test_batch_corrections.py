@@ -23,6 +23,7 @@ from micro_projects.disclosure.notices import page_queries as notice_page_querie
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.redactions import actions as redaction_actions
+from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.termination.termination_actions import propose_termination
@@ -79,7 +80,90 @@ def mark_absent(forms, batch, number):
 def test_minutes_say_that_an_absent_members_recorded_vote_does_not_count(batch, forms, proposal):
     advance(batch, proposal)
     minutes = forms.read(mark_absent(forms, batch, 2).link("/minutes"))
-    assert f"{batch.council.member(2).name}没有到会，下文记在其名下的票不作数" in minutes.text
+    assert f"{batch.council.member(2).name}没有到会，原来记在其名下的票不作数" in minutes.text
+    assert "赞成13票" in minutes.text
+    assert "赞成14票" not in minutes.text
+
+
+def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, proposal, tmp_path):
+    council = batch.council
+    batch.clear_notice(proposal, "D1")
+    batch.meet_conditions(proposal)
+    council.convene()
+    council.open(17)
+    council.open_item()
+    council.call()
+    council.vote(yes=range(1, 12), no=range(12, 18))
+    council.declare()
+    close_and_sign_minutes(council)
+    notice = latest_notice(proposal, "D2")
+    ends_at = notice.ends_at
+    batch.go_to(ends_at - timedelta(hours=5))
+    mark_absent(forms, batch, 2)
+    assert "赞成10、反对6" in forms.read(f"/notices/{notice.code}").text
+    assert notice.ends_at == ends_at
+    assert ",10,6,0," in forms.download("/open-data/FT-LH/2026/proposals.csv")
+    forms.assert_sound(tmp_path)
+
+
+def redact_correction(batch, code, kind, parts):
+    (published,) = correction_queries.list_published(code, kind)
+    with begin_write() as now:
+        log = notice_page_queries.log(published.log)
+        redaction = redaction_actions.request(
+            batch.as_("officer"), published.entry, log, parts, "personal", "含有姓名", now
+        )
+        redaction_actions.confirm(batch.as_("district"), redaction, log, now)
+
+
+def test_noted_place_reaches_later_notices_and_the_project(batch, forms, proposal, tmp_path):
+    code, place = proposal.code, f"北门凉亭（原记录：{TEA.location}）"
+    text_hash = proposal_queries.version(proposal.id, proposal.version).text_hash
+    forms.correct("worker1", code, "location", {"location": "北门凉亭（原记录：北门）"})
+    forms.confirm("officer", code)
+    advance(batch, proposal)
+    assert place in forms.read(f"/notices/{latest_notice(proposal, 'D2').code}").text
+    batch.clear_notice(proposal, "D2")
+    batch.carry_all()
+    batch.clear_notice(proposal, "D3")
+    batch.approve(proposal)
+    assert project_queries.project(code).location == place
+    assert place in forms.download("/open-data/FT-LH/2026/projects.csv")
+    assert proposal_queries.version(proposal.id, proposal.version).text_hash == text_hash
+    redact_correction(batch, code, "location", ["said-1"])
+    paths = [f"/{page}/{code}" for page in ("proposals", "projects", "corrections")]
+    paths += [f"/notices/{latest_notice(proposal, kind).code}" for kind in ("D1", "D2")]
+    assert [path for path in paths if "北门凉亭" in forms.read(path).text] == []
+    forms.assert_sound(tmp_path)
+
+
+def test_notes_add_up_and_go_with_their_redaction(batch, forms, proposal, tmp_path):
+    code = proposal.code
+    path = f"/proposals/{code}"
+    forms.correct("worker1", code, "note", {"note": "场地由周大姐借给。"}, reason="")
+    with pytest.raises(Stuck):
+        forms.confirm("worker1", code)
+    forms.confirm("officer", code)
+    assert "周大姐" in forms.read(path).text
+    redact_correction(batch, code, "note", ["said-1"])
+    forms.correct("worker1", code, "note", {"note": "场地由居民借给。"}, reason="")
+    forms.confirm("officer", code)
+    notes = forms.connect().get(f"/api/v1{path}").json()["notes"]
+    assert notes == [WITHHELD, "场地由居民借给。"]
+    assert "周大姐" not in forms.read(path).text + forms.read(f"/corrections/{code}").text
+    forms.assert_sound(tmp_path)
+
+
+def test_hiding_a_proposal_hides_the_place_that_its_note_quotes(batch, forms, proposal):
+    code = proposal.code
+    forms.correct("worker1", code, "location", {"location": "北门凉亭"})
+    forms.confirm("officer", code)
+    paths = [f"/proposals/{code}", f"/corrections/{code}", f"/notices/{latest_notice(proposal, 'D1').code}"]
+    assert all(TEA.location in forms.read(path).text for path in paths)
+    forms.sign_in("officer").submit(
+        f"/words/proposal.{proposal.id}/hide", ground="personal", reason="写了住址。"
+    )
+    assert [path for path in paths if TEA.location in forms.read(path).text] == []
 
 
 def test_typo_in_a_notice_takes_one_form_and_its_confirmation(batch, forms, proposal, tmp_path):
@@ -179,13 +263,7 @@ def test_title_after_d2_is_an_annotation_that_can_be_redacted(batch, forms, prop
         assert "长者茶画会" in forms.read(path).text
     assert "长者茶画会" in forms.download("/open-data/FT-LH/2026/proposals.csv")
     assert "须经另一人确认" in forms.correct("worker1", proposal.code, "title", {"title": "儿童茶画会"}).text
-    (published,) = correction_queries.list_published(proposal.code)
-    with begin_write() as now:
-        log = notice_page_queries.log(published.log)
-        redaction = redaction_actions.request(
-            batch.as_("officer"), published.entry, log, ["said-1", "said-2"], "personal", "含有姓名", now
-        )
-        redaction_actions.confirm(batch.as_("district"), redaction, log, now)
+    redact_correction(batch, proposal.code, "title", ["said-1", "said-2"])
     assert "长者茶" not in forms.read(f"/corrections/{proposal.code}").text + proposal.title
     forms.assert_sound(tmp_path)
 

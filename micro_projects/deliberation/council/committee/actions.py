@@ -188,11 +188,7 @@ def _summarize_results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
         f"第{item.number}项“{format_message(item.title, json.loads(item.title_facts), 'zh')}”"
         + (f"的第{motion.part}部分“{typed_text(motion)}”" if motion.part else "")
         + rules.MOTION_STATES[motion.state]
-        + (
-            f"（赞成{motion.ayes}、反对{motion.noes}、弃权{motion.abstentions}）"
-            if motion.declared_at
-            else ""
-        )
+        + ("（赞成{}、反对{}、弃权{}）".format(*motion.counts) if motion.declared_at else "")
         for item, motion in lines
     )
 

@@ -72,7 +72,8 @@ def decide_disputes(by: Actor, session: CouncilSession, outcome: str, answer: st
     people_actions.require_own_password(by, now)
     require(answer.strip(), refusals.EMPTY_REASON)
     if outcome == "corrected":
-        times = [published.correction.decided_at for published in list_published(session.code)]
+        corrections = (published.correction for published in list_published(session.code))
+        times = [row.decided_at for row in corrections if row.kind != "note"]  # a note mends nothing
         require(any(at and at >= disputes[0].at for at in times), rules.NOT_CORRECTED)
     for dispute in disputes:
         dispute.outcome = outcome

@@ -503,9 +503,7 @@ def _list_finalized_motions(session_state: state.SessionState) -> list[Finalized
             item.purpose,
             item.subject_id,
             choice,
-            yes=motion.ayes or 0,
-            no=motion.noes or 0,
-            abstain=motion.abstentions or 0,
+            *motion.counts,
             text=item.text_zh,
         )
         for item, motion, choice in session_state.decisive()

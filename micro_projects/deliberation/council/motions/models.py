@@ -69,12 +69,19 @@ class Motion(HasState, Base):
     reduced_to: Mapped[Money | None] = mapped_column(default=None)
     """The amount of a motion to fund fewer things than its proposal asks for."""
     corrected_json: Mapped[str | None] = mapped_column(default=None)
-    """Every voter's choice, if two people corrected the paper record. The votes as entered stay."""
+    """Every voter's choice and the `thresholds`, once votes or attendance were corrected. The entered votes stay."""
 
     @property
     def corrected_choices(self) -> dict[int, str]:
         """The corrected choices by person id; empty if there was no correction."""
-        return {int(person): choice for person, choice in json.loads(self.corrected_json or "{}").items()}
+        stored = json.loads(self.corrected_json or "{}")
+        return {int(person): choice for person, choice in stored.items() if person.isdigit()}
+
+    @property
+    def thresholds(self) -> tuple[int, int]:
+        """How many could vote, and how many had to be in favour, as corrected."""
+        stored = json.loads(self.corrected_json or "{}")
+        return stored.get("entitled", self.entitled or 0), stored.get("needed", self.needed or 0)
 
     @property
     def counts(self) -> tuple[int, int, int]:

@@ -35,6 +35,7 @@ from micro_projects.deliberation.council.sessions.models import (
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.deliberation.council.sessions.rules import Count
 from micro_projects.deliberation.council.speeches.models import Speech
+from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import format_message
 
@@ -115,6 +116,17 @@ class SessionState:
             for record in self.attendance
             if opened is None or record.left_at is None or record.left_at > opened
         }
+
+    def load_attendees(self) -> set[int]:
+        """Return `there` as corrected. Only a corrected session costs a query."""
+        subject = self.session.subject
+        corrected = {
+            name: new
+            for published in (list_published(subject.code, "attendance") if subject.is_corrected else ())
+            for name, (_old, new) in json.loads(published.correction.changes).items()
+        }
+        recorded = self.there
+        return {person for person in self.named if corrected.get(f"present:{person}", person in recorded)}
 
     @property
     def names(self) -> dict[int, str]:

@@ -128,6 +128,8 @@ class Dataset:
             if entry.kind in ("notice.D1", "notice.D2"):
                 for row in entry.facts.get("proposals", ()):
                     texts.setdefault(row["proposal"], {}).update(row.get("text") or {})
+                    if row.get("location"):
+                        texts[row["proposal"]]["location"] = row["location"]
             elif entry.kind == "notice.E8" and "kind" in entry.facts:  # older entries lack these facts
                 texts[entry.facts["proposal"]] = {
                     key: entry.facts.get(key) for key in ("kind", "location", "wish")

@@ -84,9 +84,8 @@ def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 def _build_text_columns(entry: Disclosure, row: Row) -> Row:
     """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
-    return {
-        name: text.get(name) for name in ("title", "kind", "location", "problem", "wish", "beneficiaries")
-    } | {
+    return {name: text.get(name) for name in ("title", "kind", "problem", "wish", "beneficiaries")} | {
+        "location": row.get("location") or text.get("location"),
         "estimate_cny": yuan(text.get("estimate") or None),
         "version": row.get("version"),
         "text_hash": row.get("text_hash"),

@@ -19,6 +19,8 @@ _NEVER_CLERICAL = (
     "contract",
     "delay",
     "description",
+    "location",
+    "note",
     "photos",
     "quantities",
     "scan",

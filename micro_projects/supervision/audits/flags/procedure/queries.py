@@ -75,7 +75,9 @@ def _correct_votes(rows: Iterable[query_rows.VoteRow]) -> Iterator[query_rows.Vo
         if not (choices := json.loads(row.corrected_json or "{}")):
             yield row
         elif choices.get(str(row.person_id)) == "yes":
-            yield replace(row, ayes=list(choices.values()).count("yes"))
+            yield replace(
+                row, ayes=list(choices.values()).count("yes"), needed=choices.get("needed", row.needed)
+            )
 
 
 def list_objections(proposal_ids: Sequence[int]) -> Sequence[Row[str, str, str]]:
