@@ -16,6 +16,7 @@ from micro_projects.deliberation.discussion.opinions.queries import in_force
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.notice_queries import select_result_release_time
 from micro_projects.proposals.proposal.forms import ApprovalMeetingForm, DecisionForm
 from micro_projects.proposals.proposal.models import Proposal
@@ -97,6 +98,13 @@ class ApprovalTable(ProposalTable):
         if since and "meeting_on" in self.shared:
             between(self.shared.meeting_on, max(since), self.now)
         super().validate()
+        approved = [row.record for row in self.selected if row.form.approved.data == "yes"]
+        self._save_reason = proposal_hookspecs.prepare_lead_reason(approved, [])
+
+    def save(self, now: datetime) -> None:
+        """Also store the reason for approving despite a high lead."""
+        super().save(now)
+        self._save_reason(now)
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
         """Record the decision. The shared explanation never explains a refusal."""

@@ -3,7 +3,7 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple, Protocol
 
@@ -276,3 +276,13 @@ def collect_proposal_costs(proposal_id: int, /) -> Money | None:
 @Event
 def urgent_order_overturned(proposal: Proposal, by: Actor, now: datetime, /) -> None:
     """An objection to an urgent order was upheld, or its ratification was refused."""
+
+
+@Hook
+def prepare_lead_reason(
+    proposals: Sequence[Proposal], project_codes: Sequence[str], /
+) -> Callable[[datetime], None]:
+    """Return the function that stores the user's reason for proceeding, or refuses if a high lead needs one.
+
+    Call this before the write lock is taken, and its result after the action.
+    """

@@ -15,6 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.demo.pictures import illustrate
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags.procedure.catalogue import find_procedure_leads
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 CURT = "经研究，不予采纳。"
@@ -29,20 +30,16 @@ def photograph(title, width):
 
 
 class ShamYear(Year):
-    """Every posting has one photo and every meeting one scan, and the last meeting takes two minutes.
+    """Every posting has one photo file, and the last meeting takes two minutes.
 
     The reviewer, who approves when the approver is overdue, confirms its record.
     """
 
-    width = 600
-
     def submit(self, role, path, end="", files=None, **fields):
-        self.width += 2
         if path.endswith("/report"):
-            files = {"photo": photograph("公告栏", self.width)}
+            files = {"photo": photograph("公告栏", 600)}
             fields["photo_alt"] = "公告栏上的公示"
         if end == "/paper":
-            files = {"scan": photograph("图书", self.width)}
             fields["ended_at"] = (
                 f"{self.today}T19:02" if self.stage != "open the year" else fields["ended_at"]
             )
@@ -75,7 +72,7 @@ class RiggedYear(Year):
             self.met_on = self.today
             self.wait(days=1)
         if path.endswith("/report"):
-            files = {"photo": photograph("公告栏", 600 + self.submissions.total())}
+            files = {"photo": photograph("公告栏", 600)}
             fields["photo_alt"] = "公告栏上的公示"
         return super().submit(role, path, end, files, **fields)
 
@@ -114,7 +111,6 @@ def test_approver_reads_the_leads_first_and_the_auditor_concludes_them(app, cloc
     year.propose()
     year.decide()
     assert list_kinds(app) == {
-        "meeting.copied",
         "meeting.short",
         "posting.copied",
         "posting.missing",
@@ -124,7 +120,7 @@ def test_approver_reads_the_leads_first_and_the_auditor_concludes_them(app, cloc
     for path in (f"/proposals/{TEA}/decision", f"/bulk/{BATCH}/approval"):
         page = year.staff["officer"].get(path).text.partition("<main")[2]
         leads = page.partition("<form")[0]
-        assert "请对照原件" in leads
+        assert "沿用了" in leads
         assert "只有2分钟" in leads
         assert "代为撤回" in leads
         assert "没有人问过我们" not in page
@@ -136,7 +132,7 @@ def test_approver_reads_the_leads_first_and_the_auditor_concludes_them(app, cloc
 
     auditor = year.staff["auditor"]
     queue = auditor.get("/audit")
-    assert "请对照原件" in queue.text
+    assert "沿用了" in queue.text
     assert auditor.get(find_link(queue, "flag=false_record")).status == 200
     lead = find_link(auditor.get("/audit/flags/doubtful_meeting"), "/audit/flags/doubtful_meeting?lead=")
     fields = auditor.get(lead).form(names=frozenset({"note"})).values | {"note": "已询问到会成员。"}
@@ -177,7 +173,16 @@ def test_rewritten_vote_steep_price_and_curt_panel_are_shown_before_and_after_ap
     assert "答复只有9个字" in queue
     assert "涉及4件提案的程序疑点" in queue
 
-    year.submit("officer", f"/bulk/{BATCH}/approval")
+    for path, fields in (
+        (f"/proposals/{TEA}/decision", {"approved": "yes"}),
+        (f"/bulk/{BATCH}/approval", {}),
+    ):
+        form = officer.get(path).form(names=frozenset({"lead_reason"}))
+        assert (
+            read_refusal(officer.client.post(path, data=form.values | fields).text) == "lead_reason_missing"
+        )
+    year.submit("officer", f"/bulk/{BATCH}/approval", lead_reason="已到公告栏查看。")
+    assert "已到公告栏查看。" in auditor.get("/audit").text
     parts = re.split(r'id="(?:step-\d|money)"', auditor.get(f"/audit/projects/{TEA}").text)
     assert "沿用了" in parts[2]
     assert "齐全、按时" not in parts[2]

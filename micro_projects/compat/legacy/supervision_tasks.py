@@ -14,9 +14,9 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.compat.legacy.task_items import build_task_lister, list_task_items
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tasks import TaskItem
 from micro_projects.portal.task_queries import list_own_steps
-from micro_projects.supervision.audits.next_steps import list_chores
 from micro_projects.supervision.oversight.models import Finding, Supervision
 from micro_projects.supervision.oversight.task_queries import ProjectSupervision
 from micro_projects.web import context
@@ -33,6 +33,14 @@ class OpenEvaluation(NamedTuple):
     project: str
     closes_at: datetime
     silent: int
+
+
+LOOK = N_("审计工作台：优先查看疑点")
+
+
+def list_chores(actor: Actor, now: datetime) -> list[TaskItem]:
+    """Return the auditor's former standing task to look at the red flags."""
+    return [TaskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
 
 
 def list_audit_tasks(actor: Actor, now: datetime) -> list[TaskItem]:

@@ -50,6 +50,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.payee_codes import get_official_code
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -391,8 +392,10 @@ def verify_payment(code: str, number: int) -> ResponseReturnValue:
     """Mark a payment request as verified and redirect to its page."""
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
+    save_reason = proposal_hookspecs.prepare_lead_reason([], [code])
     with publish() as at:
         actions.verify_payment(get_actor(), project, payment_request, at)
+        save_reason(at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -403,11 +406,13 @@ def release_payment(code: str, number: int) -> ResponseReturnValue:
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
     form = ReleaseForm()
+    save_reason = proposal_hookspecs.prepare_lead_reason([], [code])
 
     def release(at: datetime) -> None:
         """Release the payment, heading its preview with the payee's debts."""
         warn_of_debts(payment_request)
         actions.release_payment(get_actor(), project, payment_request, at, form.read_sending())
+        save_reason(at)
 
     return handle_form(
         form,

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from flask import render_template, url_for
+from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import actions as file_actions
@@ -23,6 +23,7 @@ from micro_projects.execution.providers.rules import PAPERS
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.web.access import NOT_ALLOWED, may
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
@@ -41,6 +42,8 @@ _CONTRACTOR_ACTIONS = {
     "enter_account",
 }
 _SUPERVISOR_ACTIONS = {"inspect", "cosign"}
+_DESPITE_LEADS = ("projects.accept", "projects.settle_purchase")
+"""The pages that approve or pay, and so ask for a reason if they show a high lead."""
 
 
 def require_project_permission(project: Project, name: str, under: Contract | None = None) -> None:
@@ -91,13 +94,17 @@ def handle_project_form(
         scan = PaperScan()
         scan.validate_on_submit()  # first, so that the upload survives an error in the main form
         context |= {"paper_provider": provider, "paper_scan": scan, "files": True}
+    asks_reason = request.endpoint in _DESPITE_LEADS
+    save_reason = proposal_hookspecs.prepare_lead_reason([], [code] if asks_reason else [])
 
     def run_action(at: datetime) -> Any:
         """Run the command, after recording the paper document if there must be one."""
         if provider is not None:
             file_id = attach_project_file(project, scan.paper.prepared, PAPERS[kind], at, public=False)
             enter_paper(get_actor(), project, provider, kind, file_id, at)
-        return do(at)
+        result = do(at)
+        save_reason(at)
+        return result
 
     def render_page(refused: Refused | None) -> str:
         """Render the project form, with any error."""
@@ -107,6 +114,7 @@ def handle_project_form(
             form=form,
             title=title,
             code=code,
+            asks_reason=asks_reason,
             extra=format_refusal_lines(refused),
             **context,
         )

@@ -176,11 +176,15 @@ def decide(code: str) -> ResponseReturnValue:
         between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"
     decide_action = decision_actions.decide_finally if final else decision_actions.decide
+    save_reason = proposal_hookspecs.prepare_lead_reason(
+        [proposal] if form.approved.data == "yes" else [], []
+    )
 
     def save_decision(at: datetime) -> None:
         """Store the attached document and record the decision."""
         file_id = _store_decision_document(form, proposal, at)
         decide_action(get_actor(), proposal, _build_ruling(form, file_id), at)
+        save_reason(at)
 
     return handle_form(
         form,

@@ -23,12 +23,12 @@ from micro_projects.supervision.audits import follow_up_actions, queries, rules
 from micro_projects.supervision.audits.exceptions.contractor_section import render_contractor_exceptions
 from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.flags.limit_queries import render_split_warning
+from micro_projects.supervision.audits.flags.reason_views import prepare_lead_reason
 from micro_projects.supervision.audits.flags.spending.review import render_review
 from micro_projects.supervision.audits.models import Audit
-from micro_projects.supervision.audits.next_steps import list_chores, list_steps
+from micro_projects.supervision.audits.next_steps import list_steps
 from micro_projects.supervision.audits.queue.finding_drafts import draft_finding
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
-from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -58,7 +58,7 @@ BINDINGS = (
     proposal_hookspecs.render_proposal_sections.bind(render_split_warning),
     moderation_hookspecs.check_audit_covers_place.bind(covers),
     inbox_hookspecs.describe_subjects.bind("audit", describe),
-    web_hookspecs.list_desk_items.bind("audits", list_chores),
+    proposal_hookspecs.prepare_lead_reason.bind(prepare_lead_reason),
     next_step_hookspecs.list_next_steps.bind("audits", list_steps),
     file_hookspecs.select_sole_file_reader.bind("audit", queries.attachment_only_for),
     oversight_hookspecs.count_unmaskings.bind(audit_trail_queries.unmasked),

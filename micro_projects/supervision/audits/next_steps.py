@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date
 
 from sqlalchemy import (
     Executable,
@@ -17,17 +17,14 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.kernel.tasks import TaskItem
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.machine import STATES
 from micro_projects.supervision.audits.models import Audit, AuditResponse, FollowUp
 from micro_projects.web.formatting import ZONE
 
-LOOK = N_("审计工作台：优先查看疑点")
 RUNS = N_("完成审计，起草报告")
 WAITS = N_("报告草稿征求意见中")
 REPORT = N_("审计报告待公开")
@@ -35,16 +32,10 @@ AGAIN = N_("%(n)d条发现事项待后续检查")
 HEARD = N_("对审计报告草稿提出书面意见")
 _AUDITOR = frozenset({"auditor"})
 
-label_task(LOOK, NC_("task", "查看审计疑点"), Button.VIEW, detail="")
 label_task("audit.hear", NC_("task", "起草审计报告"), Button.WRITE, detail="")
 label_task("audit.follow_up", NC_("task", "开展后续检查"), Button.CHECK)
 label_task("audit.report", NC_("task", "公开审计报告"), Button.OPEN)
 label_task("audit.respond", NC_("task", "反馈审计意见"), Button.WRITE)
-
-
-def list_chores(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return the auditor's standing task to look at the red flags."""
-    return [TaskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
 
 
 def list_steps(scope: Scope) -> list[NextStep]:

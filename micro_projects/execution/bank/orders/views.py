@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -23,6 +24,7 @@ from micro_projects.execution.debts.warnings import describe_debts
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor
@@ -107,12 +109,18 @@ def new_order(place: str) -> ResponseReturnValue:
     ]
     order_numbers: list[int] = []
     account_versions = request.form["accounts"].split() if "accounts" in request.form else None
+    ticked = form.payments.data or []
+    paid_codes = [row.project for row in ready.values() if row.code in ticked and not row.is_refund]
+    save_reason = proposal_hookspecs.prepare_lead_reason([], paid_codes)
+
+    def make_order(at: datetime) -> None:
+        order_numbers.append(actions.make_order(get_actor(), area, ticked, at, account_versions).number)
+        save_reason(at)
+
     return handle_bank_form(
         "execution/bank/new_order.html",
         form,
-        lambda now: order_numbers.append(
-            actions.make_order(get_actor(), area, form.payments.data or [], now, account_versions).number
-        ),
+        make_order,
         lambda: url_for("bank.order", place=place, number=order_numbers[0]),
         place=area,
         ready=list(ready.values()),

@@ -25,6 +25,7 @@ WORDS = deliberation.WORDS | {
     "audit.resume": N_("收回报告草稿"),
     "audit.sample": N_("审计抽样"),
     "audit.set_follow_up": N_("确定后续检查日期"),
+    "audit.remark_on_flag": N_("就疑点作出说明"),
     "audit.examine_flag": N_("记录疑点核查情况"),
     "audit.unmask": N_("审计员查看实名"),
     "audit.write_paper": N_("编制审计底稿"),

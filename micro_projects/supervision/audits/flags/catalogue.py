@@ -172,7 +172,9 @@ CHECKS = (
             ("due_at", N_("张贴期限"), "until"),
             ("on_board_at", N_("登记张贴"), "moment"),
         ),
-        sentence=N_("公示%(notice)s最迟应于%(due_at)s张贴，实际于%(on_board_at)s登记张贴，逾期%(days)d天。"),
+        sentence=N_(
+            "%(posted_at)s发布的公示%(notice)s最迟应于%(due_at)s张贴，实际于%(on_board_at)s登记张贴，逾期%(days)d天。"
+        ),
         seriousness=LOW,
     ),
     Check(

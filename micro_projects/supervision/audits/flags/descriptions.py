@@ -20,7 +20,14 @@ from micro_projects.supervision.audits.flags.procedure.rows import ProcedureLead
 from micro_projects.supervision.audits.flags.spending.catalogue import SpendingLead
 from micro_projects.web.formatting import day, format_yuan
 
-_NEVER_POSTED = N_("公示%(notice)s最迟应于%(due_at)s张贴，但至今未登记张贴。")
+_NEVER_POSTED = {
+    "late": N_("%(posted_at)s发布的公示%(notice)s最迟应于%(due_at)s张贴，但至今未登记张贴。"),
+    "hung": N_("公示%(notice)s已于%(released_at)s生效，但至今未登记张贴。"),
+}
+_WITHOUT_PEERS = {
+    "night": N_("凌晨时段的“%(topic)s”占总数的%(figure)s，比例较高。暂无可比记录。"),
+    "assisted": N_("“%(topic)s”中有%(figure)s由%(names)s一人代办，比例较高。暂无可比记录。"),
+}
 _FAR_PHOTO = N_("佐证照片应在工程现场拍摄，但有照片拍摄于%(usual)s米以外。")
 _AMOUNT_FIELDS = ("amount", "total", "varied", "contract", "estimate")
 _COUNT = re.compile(r"(\d+)/(\d+) \((.+)\)")
@@ -60,12 +67,16 @@ def get_amount(row: Any) -> Money | None:
 def _write_sentence(check: Check, row: Any) -> str:
     if isinstance(row, ProcedureLead):
         facts = {name: format_yuan(v) if isinstance(v, Money) else v for name, v in row.facts.items()}
-        return str(_(row.message, record=row.record, **facts))
+        sentence = _(row.message, record=row.record, day=row.at and day(row.at, weekday=False), **facts)
+        more = _("另有%(n)d件异议以相同答复一并驳回。", n=row.repeats) if row.repeats else ""
+        return f"{sentence} {more}".strip()
     if isinstance(row, SpendingLead):
         return str(_(check.sentence, found=row.sentence)) if check.sentence else row.sentence
     message = check.sentence
-    if check.code == "late" and row.on_board_at is None:
-        message = _NEVER_POSTED
+    if check.code in _NEVER_POSTED and row.on_board_at is None:
+        message = _NEVER_POSTED[check.code]
+    elif check.code in _WITHOUT_PEERS and row.usual.endswith("(n=0)"):  # an assumption is no finding
+        message = _WITHOUT_PEERS[check.code]
     elif check.code == "photo_origin" and int(row.figure or 0) <= EARLY_DAYS:
         message = _FAR_PHOTO
     return str(_(message, **(_read_comparison(row) if isinstance(row, Lead) else _read_fields(row))))

@@ -1,7 +1,8 @@
-"""Marking a red flag's row as examined."""
+"""Notes on a red flag's row: conclusions, and reasons for proceeding despite it."""
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -14,6 +15,9 @@ from micro_projects.supervision.audits.flags.examination_models import FlagExami
 from micro_projects.web.access import permit
 
 NO_NOTE = Refusal("no_flag_note", N_("未填写核查说明。"), N_("请写明核查内容和结论。"), 422)
+_OWN_ACT = Refusal(
+    "own_lead", N_("该疑点涉及您本人办理的事项，不得由您作出结论。"), N_("请由区里或其他审计员核查。"), 403
+)
 
 
 def record_examination(
@@ -26,10 +30,14 @@ def record_examination(
     *,
     examined: bool = True,
     finding_id: int | None = None,
+    about: Collection[int | None] = (),
 ) -> None:
-    """Mark a row as examined, or reopen it. Raises `Refused` if the auditor also handles the area's affairs."""
+    """Mark a row as examined, or reopen it. Raises `Refused` if the auditor also handles the area's affairs,
+    or would close a row that is `about` their own act.
+    """
     permit(by, "audit.examine_flag", place.id, place.path)
     require_independent(by, place.path)
+    require(not examined or by.id not in about, _OWN_ACT)
     require(note.strip(), NO_NOTE)
     row = FlagExamination(
         flag=flag,
@@ -44,3 +52,24 @@ def record_examination(
     db.session.add(row)
     db.session.flush()
     audit_trail.write_audit_entry(by, "audit.examine_flag", None, now, place=place.id, examination=row.id)
+
+
+def record_remark(
+    by: Actor, place: Place, flag: str, key: str, note: str, now: datetime, *, concludes: bool = False
+) -> None:
+    """Record a reason for proceeding, or a reviewer's opinion. That `concludes` a row about an auditor."""
+    permit(by, "audit.review_flag" if concludes else "audit.remark_on_flag", place.id, place.path)
+    require(note.strip(), NO_NOTE)
+    row = FlagExamination(
+        flag=flag,
+        key=key,
+        path=place.path,
+        examined=concludes,
+        note=note,
+        by_id=by.id,
+        at=now,
+        is_remark=not concludes,
+    )
+    db.session.add(row)
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "audit.remark_on_flag", None, now, place=place.id, examination=row.id)

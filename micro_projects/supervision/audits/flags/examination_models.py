@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy import CheckConstraint, ForeignKey, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import append_only
@@ -27,6 +27,8 @@ class FlagExamination(Base):
     at: Mapped[datetime]
     finding_id: Mapped[int | None] = mapped_column(ForeignKey("finding.id"))
     """The finding raised from the row, whose code is then the note."""
+    is_remark: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it is a reason for proceeding or a reviewer's opinion, which neither closes nor reopens the row."""
 
 
 append_only("flag_examination")

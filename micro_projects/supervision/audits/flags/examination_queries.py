@@ -11,20 +11,24 @@ from sqlalchemy import exists, select
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.catalogue import Flag
+from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.examination_models import FlagExamination
 from micro_projects.supervision.audits.flags.row_keys import compute_key
 from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.oversight.findings.models import Finding
 
 
+@unpacks_until("notes")
 class Entry(NamedTuple):
     """A flag row with its key and its notes, oldest first, each with its author's name."""
 
     row: Any
     key: str
     notes: Sequence[tuple[FlagExamination, str]]
+    remarks: Sequence[tuple[FlagExamination, str]] = ()
 
     @property
     def examined(self) -> bool:
@@ -32,10 +36,10 @@ class Entry(NamedTuple):
         return bool(self.notes) and self.notes[-1][0].examined
 
 
-def load_notes(reader: Actor) -> dict[tuple[str, str], list[tuple[FlagExamination, str]]]:
+def load_notes(reader: Actor | None) -> dict[tuple[str, str], list[tuple[FlagExamination, str]]]:
     """Return the notes from areas that the reader audits independently, by flag and key, with their authors.
 
-    A withdrawn finding no longer counts, so its lead returns to the queue.
+    A withdrawn finding no longer counts, so its lead returns to the queue. Without a reader, return all.
     """
     is_withdrawn = exists().where(
         Finding.id == FlagExamination.finding_id, Finding.state == "closed", Finding.answers == 0
@@ -43,10 +47,12 @@ def load_notes(reader: Actor) -> dict[tuple[str, str], list[tuple[FlagExaminatio
     query = (
         select(FlagExamination, Person.public_name)
         .join(Person, Person.id == FlagExamination.by_id)
-        .where(within(FlagExamination.path, reader.paths("auditor")), ~is_withdrawn)
+        .where(~is_withdrawn)
         .order_by(FlagExamination.id)
     )
-    roles = [(holding.role, holding.path) for holding in reader.bound_by]
+    if reader:
+        query = query.where(within(FlagExamination.path, reader.paths("auditor")))
+    roles = [(holding.role, holding.path) for holding in reader.bound_by] if reader else []
     notes = defaultdict(list)
     for note, name in db.session.execute(query):
         if rules.independent(note.path, roles):
@@ -54,13 +60,13 @@ def load_notes(reader: Actor) -> dict[tuple[str, str], list[tuple[FlagExaminatio
     return notes
 
 
-def attach_notes(flags: Sequence[Flag], reader: Actor) -> dict[str, list[Entry]]:
+def attach_notes(flags: Sequence[Flag], reader: Actor | None) -> dict[str, list[Entry]]:
     """Return each flag's entries, with the notes that the reader may see."""
     notes = load_notes(reader)
-    return {
-        flag.check.code: [
-            Entry(row, key, notes.get((flag.check.code, key), []))
-            for row, key in zip(flag.rows, map(compute_key, flag.rows), strict=True)
-        ]
-        for flag in flags
-    }
+
+    def build_entry(flag: str, row: object) -> Entry:
+        key = compute_key(row)
+        by_kind = group_by(notes.get((flag, key), ()), lambda named: named[0].is_remark)
+        return Entry(row, key, by_kind.get(False, []), by_kind.get(True, []))
+
+    return {flag.check.code: [build_entry(flag.check.code, row) for row in flag.rows] for flag in flags}

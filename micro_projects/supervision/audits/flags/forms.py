@@ -46,3 +46,18 @@ class ExaminationForm(Form):
         [required(_l("请写明核查内容和结论。")), at_most(2000), reject_personal_numbers],
         description=_l("仅审计员可见，保存后不得修改。"),
     )
+
+
+class ReasonForm(Form):
+    """The field that a page adds to its own form if it shows a high lead."""
+
+    class Meta(Form.Meta):
+        """The page's form carries the CSRF token."""
+
+        csrf = False
+
+    lead_reason = TextAreaField(
+        _l("存在高风险疑点，仍予办理的理由"),
+        [required(), at_most(2000), reject_personal_numbers],
+        description=_l("请写明向谁核实、结果如何。理由不公开，供审计和复核时查看。"),
+    )

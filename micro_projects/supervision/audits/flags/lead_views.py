@@ -49,6 +49,7 @@ class Selection:
         """What the templates of leads need."""
         return {
             "url_args": self.args,
+            "reader_id": get_actor().id,
             "subject": catalogue.subject,
             "audited_paths": tuple(self.paths),
             "party_roles": ROLES,
@@ -114,7 +115,7 @@ def _file_note(
     path = lead.subjects[lead.code].path if lead.code else selection.paths[0]
     place = place_queries.below([path], grids=False)[0]
     examination_actions.record_examination(
-        get_actor(), place, lead.check.code, lead.entry.key, note, at, examined=examined
+        get_actor(), place, lead.check.code, lead.entry.key, note, at, examined=examined, about=lead.people
     )
 
 
@@ -131,6 +132,7 @@ def _examine_case(
     )
     case = require_found(next(cards, None), CHANGED)
     by_name = {f"{lead.check.code}:{lead.entry.key}": lead for lead in case.leads}
+    by_name = {name: lead for name, lead in by_name.items() if get_actor().id not in lead.people}
 
     def save_notes(at: datetime) -> None:
         seen = by_name.keys() & request.form.get("shown", "").split()

@@ -295,17 +295,19 @@ def list_notice_postings(paths: Sequence[str]) -> Sequence[Any]:
 
 def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
     """Return two lists of red-flag rows: public notices put on the notice board late, and those put up just before
-    they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
+    they took effect. A notice is in one list at most.
+
+    Each of `notices` is (code, owner code, published, put on the board, released).
     """
     calendar = place_queries.calendar()
     late = []
     last_minute = []
     for code, owner, posted_at, on_board_at, released_at in notices:
         due = add_working_days(posted_at, rules.POSTING_DAYS, calendar)
-        if (on_board_at or now) > due:
-            late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
         if row := flag_late_posting(code, owner, on_board_at, released_at):
             last_minute.append(row)
+        elif (on_board_at or now) > due:
+            late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
     return late, last_minute
 
 

@@ -21,6 +21,7 @@ class CombinedRoles(NamedTuple):
     until_on: date | None
     key: str = ""
     """Identifies the two roles in any language."""
+    about: tuple[object, ...] = ()
 
 
 def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
@@ -39,6 +40,7 @@ def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
                 f"{assignment.person} {assignment.role} {assignment.path} {assignment.from_on}"
                 for assignment in (conflict.first, conflict.second)
             ),
+            (conflict.first.person,),
         )
         for conflict in list_conflicts(paths)
     ]

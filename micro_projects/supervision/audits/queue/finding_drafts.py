@@ -10,13 +10,13 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import independence
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
-from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.check import LOW
 from micro_projects.supervision.audits.flags.examination_actions import record_examination
 from micro_projects.supervision.audits.flags.examination_models import FlagExamination
@@ -45,8 +45,8 @@ def draft_finding(subject: SubjectRow) -> FindingDraft | None:
         return None
 
     def close_lead(finding: Finding, at: datetime) -> None:
-        """Take the lead off the queue, unless the auditor also handles the area's affairs."""
-        if rules.independent(subject.path, [(holding.role, holding.path) for holding in actor.bound_by]):
+        """Take the lead off the queue, unless the auditor also handles the area's affairs or did the act."""
+        if independence.audits(actor, subject.path) and actor.id not in lead.people:
             place = place_queries.by_id(subject.place_id)
             record_examination(actor, place, flag, key, finding.code, at, finding_id=finding.id)
 

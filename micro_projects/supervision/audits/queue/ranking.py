@@ -87,7 +87,8 @@ def rank_cases(leads: Iterable[QueuedLead], approved: Mapping[str, Money]) -> li
         weighed.sort(key=lambda row: row[:2], reverse=True)
         seriousness, fen, first = weighed[0]
         codes = tuple(sorted({code for row in weighed for code in row[2].subjects if code in records}))
-        if len(codes) > 1:
+        is_one_repair = len(codes) == 2 and any(row[2].check.code == "warranty_repair" for row in weighed)
+        if len(codes) > 1 and not is_one_repair:  # the work under warranty is not in doubt
             fen = sum(approved.get(code, ZERO).fen for code in codes) or fen
         cases.append(Case(first.code, [row[2] for row in weighed], seriousness, Money(fen), codes))
     return sorted(cases, key=lambda case: (-case.seriousness, -case.amount.fen, -len(case.leads), case.code))

@@ -250,3 +250,21 @@ def test_a_late_notice_is_described_by_its_last_day(app):
             check, queries.LatePosting("D1", "", AT, AT, AT + timedelta(hours=30))
         ).sentence
     assert all(words in sentence for words in ("6月1日张贴", "6月3日登记", "逾期2天"))
+
+
+@pytest.mark.parametrize(("usual", "is_quoted"), [("3% (n=0)", False), ("3% (n=12)", True)])
+@pytest.mark.parametrize("code", ["night", "assisted"])
+def test_a_usual_share_is_quoted_only_if_it_was_measured(app, code, usual, is_quoted):
+    check = next(check for check in CHECKS if check.code == code)
+    with app.test_request_context():
+        sentence = describe_lead(check, Lead(("R",), "20/40 (50%)", usual, topic="web")).sentence
+    assert ("3%" in sentence) == is_quoted
+
+
+@pytest.mark.founded
+def test_a_notice_that_took_effect_unposted_is_one_lead(inside):
+    released_at = AT + timedelta(days=9)
+    late, [hung] = queries.find_late_postings([("D1", "", AT, None, released_at)], released_at)
+    assert late == []
+    check = next(check for check in CHECKS if check.code == "hung")
+    assert "至今未登记张贴" in describe_lead(check, hung).sentence

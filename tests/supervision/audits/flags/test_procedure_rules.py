@@ -196,6 +196,22 @@ def test_honest_practice_raises_nothing(case):
     assert list_kinds(**HONEST[case]) == set()
 
 
+@pytest.mark.parametrize(("digest", "kinds"), [(b"first", ["meeting.copied"]), (b"second", [])])
+def test_sheets_that_look_the_same_are_a_lead_only_if_they_are_one_file(digest, kinds):
+    held = [
+        meeting(sha256=b"first", perceptual_hash="ab"),
+        meeting(code="T", sha256=digest, perceptual_hash="ab"),
+    ]
+    assert [lead.kind for lead in find_leads(Procedures({}, {}, {}, {1: held}, *[{}] * 5))] == kinds
+
+
+def test_objections_rejected_in_one_submission_are_one_lead():
+    together = [objection(f"第{number}件", "不成立。") for number in range(5)]
+    later = objection("另一件", "不成立。", after=2 * DAY)
+    leads = find_leads(Procedures(*[{}] * 6, {1: [*together, later]}, {}, {}))
+    assert [(lead.record, lead.repeats) for lead in leads] == [("第0件", 4), ("另一件", 0)]
+
+
 def test_three_proposals_entered_with_all_their_support_are_one_lead():
     proposals = {code: [proposal(entered_by=WORKER)] for code in "ABC"}
     supports = {code: acts(2, entered_by=WORKER) for code in "ABC"}

@@ -179,3 +179,17 @@ def test_promised_sessions_are_read_from_prose(text, count):
 def test_under_five_percent_of_honest_projects_are_flagged(seed):
     flagged, total = count_flagged(build_district(seed))
     assert flagged < 0.05 * total
+
+
+@pytest.mark.parametrize(
+    ("text", "counts"),
+    [
+        ("安装充电桩4台，共40个插口。", [4]),
+        ("4台充电桩（每台10个插口），长椅2张", [4, 2]),
+        ("10个插口的充电桩4台", [4]),
+        ("购买图书，共400册", [400]),
+        ("长椅2张，共享雨伞30把", [2, 30]),
+    ],
+)
+def test_parts_of_goods_are_not_counted_as_goods(text, counts):
+    assert [count for _clause, count in quantity_rules.list_pieces(text)] == counts

@@ -7,7 +7,6 @@ import pytest
 
 from builders.projects import SUPERVISOR, Works
 from builders.purchases import ProjectForms
-from builders.visitors import Visits
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.money import Money
@@ -50,10 +49,14 @@ def test_only_a_repair_of_the_covered_thing_is_a_lead(built, repair, count):
     assert len(list(find_warranty_repairs(records))) == count
 
 
-@pytest.mark.parametrize(("provider", "shows_loss"), [(BUILDER, True), (None, False)])
+@pytest.mark.parametrize(
+    ("provider", "shows_loss"),
+    [(BUILDER, True), (Party("shop", "青禾", ""), True), (Party("shop", "何师傅", ""), False), (None, False)],
+)
 def test_paying_the_builder_itself_shows_a_loss(provider, shows_loss):
     (lead,) = find_warranty_repairs(Records([PAVILION, replace(REPAIR, provider=provider)]))
     assert lead.shows_loss == shows_loss
+    assert lead.amount == Money.yuan(7_850)
 
 
 @pytest.mark.founded
@@ -73,7 +76,15 @@ def test_the_payer_and_the_auditor_see_the_warranty_behind_an_urgent_repair(insi
         ).code
     works.seat(SUPERVISOR)
     forms = ProjectForms(works)
-    forms.record_purchase()
+    forms.record_purchase(**{"receipts-0-seller": "青禾1号工程有限公司", "receipts-0-amount": "7850"})
     sentence = f"“中心花园新建凉亭”由青禾1号工程有限公司免费保修至{last_day}"
     assert sentence in forms.open("finance", "/payments/1").text
-    assert sentence in Visits(inside, clock).opens("auditor", "/audit").text
+    card = forms.sign_in("auditor").get("/audit").html.partition('<article class="case"')[2]
+    assert sentence in card
+    head = card.partition("</ul>")[0]
+    assert "¥7,850" in head
+    assert "高风险" in head
+    with begin_write() as now:
+        another = report_actions.report(officer, place_queries.place("FT-LH"), "凉亭座椅开裂", now).code
+    warning = forms.sign_in("officer").get(f"/matters/{another}").html.partition("data-under-warranty")[2]
+    assert PAVILION.title in warning

@@ -8,6 +8,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from micro_projects.deliberation.council.recusals.rules import Location
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.money_rules import Bid
 
@@ -173,6 +174,7 @@ class Lead(NamedTuple):
     is_corrected: bool = False
     shows_loss: bool = False
     """See `Observation.shows_loss`."""
+    amount: Money | None = None
     keyed_by: tuple[str, ...] = ()
     """The codes that identify it in place of its subjects, so that conclusions of earlier releases hold."""
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from unicodedata import normalize
 
 from micro_projects.deliberation.council.recusals.rules import metres
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.text import bigrams
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.peers.related_rules import NEAR_METRES
-from micro_projects.supervision.audits.flags.peers.rows import Lead, Records, Work, format_fen
+from micro_projects.supervision.audits.flags.peers.rows import Lead, Party, Records, Work, format_fen
 from micro_projects.supervision.audits.flags.spending.text_rules import PATTERNS, find_word
 
 
@@ -27,8 +29,16 @@ def find_warranty_repairs(records: Records) -> Iterator[Lead]:
                     str(last_day),
                     parties=(built.provider,),
                     detail=built.title,
-                    shows_loss=repair.provider == built.provider,
+                    shows_loss=_is_same_firm(built.provider, repair.provider),
+                    amount=Money(repair.amount or repair.approved),
                 )
+
+
+def _is_same_firm(builder: Party, repairer: Party | None) -> bool:
+    """Return whether the builder is paid again. A receipt knows its seller only by name."""
+    if repairer is None or repairer.role != "shop":
+        return repairer == builder
+    return normalize("NFKC", str(repairer.id)) == normalize("NFKC", "".join(builder.name.split()))
 
 
 def _is_same_thing(built: Work, repair: Work) -> bool:

@@ -90,7 +90,10 @@ def list_objections(proposal_ids: Sequence[int]) -> Sequence[Row[str, str, str]]
 
 def _select_proposals(paths: Sequence[str]) -> Executable:
     text = ProposalVersion
+    # A merge also ends a co-author's support, which nobody denied.
+    denial = exists().where(AuditEntry.person_id == RollEntry.person_id, AuditEntry.act == "people.disown")
     is_disowned = exists().where(Second.proposal_id == Proposal.id, Second.disowned_at.is_not(None))
+    is_disowned = is_disowned.where(RollEntry.id == Second.entry_id, Second.by_staff | denial)
     cost = select(FINAL_COST).select_from(RoundProject).where(RoundProject.proposal_id == Proposal.id)
     return (
         select(SubjectRow.code, Cycle, Proposal.author_id, Proposal.entered_by, Proposal.organisation)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import UTC, tzinfo
+from datetime import UTC, datetime, tzinfo
 from typing import Any, NamedTuple, Protocol
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.peers.rows import Photo
 from micro_projects.supervision.audits.flags.procedure import query_rows
 
@@ -30,23 +31,21 @@ _SENTENCES = {
     "discussion.entered": N_("有%(n)d位居民的评论由同一名工作人员代录，且没有任何不同意见。"),
     "discussion.hidden": N_("有%(n)d条反对意见、提问或其他评论被隐藏。"),
     "discussion.unanswered": N_("有%(n)d个提问已提出三天以上，到表决时仍未答复。"),
-    "meeting.copied": N_("会议%(record)s的签字记录与会议%(other)s的几乎完全相同，请对照原件。"),
-    "meeting.void": N_("会议%(record)s的记录经成员反映，已查明不实。"),
+    "meeting.copied": N_("%(day)s会议的签字记录与会议%(other)s的是同一个文件，请对照原件。"),
+    "meeting.void": N_("%(day)s会议的记录经成员反映，已查明不实。"),
     "meeting.rewritten": N_(
-        "会议%(record)s的记录重新录入后，赞成与反对票数由%(before)s变为%(after)s，结果随之改变，请对照签字原件。"
+        "%(day)s会议的记录重新录入后，赞成与反对票数由%(before)s变为%(after)s，结果随之改变，请对照签字原件。"
     ),
-    "meeting.filled": N_(
-        "会议%(record)s最初录入为未达法定人数，重新录入后却有事项获得通过，请对照签字原件。"
-    ),
-    "meeting.disputed": N_("有成员反映会议%(record)s的记录不实。"),
-    "meeting.interested": N_("%(name)s在会议%(record)s上投了赞成票，但本人、亲属或所在单位与该提案有关联。"),
-    "meeting.packed": N_("会议%(record)s上有%(n)d张赞成票来自会前20天内新任的成员。"),
-    "meeting.short": N_("会议%(record)s通过了%(n)d个事项，记录的时长却只有%(minutes)d分钟。"),
-    "meeting.absent": N_("会议%(record)s的纸面记录将%(n)d位已请假的成员列为到会。"),
-    "meeting.late": N_("会议%(record)s的记录在会后%(n)d天才录入。"),
-    "meeting.confirmer": N_("会议%(record)s的记录由录入人的亲属确认，或确认人的密码刚经他人重设。"),
-    "posting.copied": N_("有%(n)d份公示发布在后，却沿用了%(other)s的张贴照片，最近一份是%(record)s。"),
-    "posting.missing": N_("公示%(record)s已登记张贴，但有人反映公告栏上没有该公示。"),
+    "meeting.filled": N_("%(day)s的会议最初录入为未达法定人数，重新录入后却有事项获得通过，请对照签字原件。"),
+    "meeting.disputed": N_("有成员反映%(day)s会议的记录不实。"),
+    "meeting.interested": N_("%(name)s在%(day)s的会议上投了赞成票，但本人、亲属或所在单位与该提案有关联。"),
+    "meeting.packed": N_("%(day)s的会议上有%(n)d张赞成票来自会前20天内新任的成员。"),
+    "meeting.short": N_("%(day)s的会议通过了%(n)d个事项，记录的时长却只有%(minutes)d分钟。"),
+    "meeting.absent": N_("%(day)s会议的纸面记录将%(n)d位已请假的成员列为到会。"),
+    "meeting.late": N_("%(day)s会议的记录在会后%(n)d天才录入。"),
+    "meeting.confirmer": N_("%(day)s会议的记录由录入人的亲属确认，或确认人的密码刚经他人重设。"),
+    "posting.copied": N_("有%(n)d份公示发布在后，却沿用了%(other)s的张贴照片，最近一份发布于%(day)s。"),
+    "posting.missing": N_("%(day)s发布的公示%(record)s已登记张贴，但有人反映公告栏上没有该公示。"),
     "objections.curt": N_("异议%(record)s被驳回，答复只有%(n)d个字。"),
     "objections.stock": N_("异议%(record)s被驳回，答复与另一件内容不同的异议几乎相同。"),
     "objections.ended": N_("异议%(record)s由工作人员代为撤回或接受驳回，可能并非提出人的本意。"),
@@ -54,6 +53,7 @@ _SENTENCES = {
 _PAGES = {"meeting": "sessions", "posting": "notices", "objections": "objections"}
 
 
+@unpacks_until("notices")
 class ProcedureLead(NamedTuple):
     """A doubt about a proposal, or about a meeting, notice or objection with all the proposals in it."""
 
@@ -69,6 +69,10 @@ class ProcedureLead(NamedTuple):
     notice: str = ""
     notices: Collection[str] = ()
     """Every notice that shares the doubt."""
+    at: datetime | None = None
+    """When the meeting opened or the notice was published."""
+    repeats: int = 0
+    """How many more objections the same submission rejected."""
 
     @property
     def step(self) -> str:
@@ -92,7 +96,7 @@ class ProcedureLead(NamedTuple):
 
     @property
     def message(self) -> str:
-        """The untranslated sentence, with placeholders for `record` and `facts`."""
+        """The untranslated sentence, with placeholders for `record`, `day` and `facts`."""
         return _SENTENCES[self.kind]
 
 

@@ -6,7 +6,7 @@ import json
 import re
 from collections.abc import Iterable, Iterator
 from datetime import timedelta
-from itertools import chain, product
+from itertools import chain
 
 from micro_projects.deliberation.council.paper_records.rules import TIME_TO_RECORD
 from micro_projects.deliberation.moderation.rules import HIDING
@@ -51,8 +51,6 @@ _HASTY = timedelta(hours=1)
 _SHORTEST_ANSWER = 15
 _SHORTEST_HASTY_ANSWER = 30
 _ANSWERS_ALIKE = 0.9
-_COPY_BITS = 10
-"""Stricter than for photos of works: honest sheets share a form, and honest postings a board."""
 _DONE = r"(已经?|早[就已])(先行|提前)?([开动完施]工|[修建装买铺][好完]|垫[付资])|补办?手续"  # zh only
 
 
@@ -168,9 +166,8 @@ def _doubt_meetings(records: Procedures) -> Iterator[ProcedureLead]:
     for meetings in records.meetings.values():
         for position, meeting in enumerate(meetings):
             about = {meeting.chair_id, meeting.reviewed_by}
-            lead = ProcedureLead(
-                "meeting.copied", _list_subjects(records, meeting.code), about, {}, meeting.code
-            )
+            subjects = _list_subjects(records, meeting.code)
+            lead = ProcedureLead("meeting.copied", subjects, about, {}, meeting.code, at=meeting.opened_at)
             yield from _find_copy(lead, meeting, meetings[:position])
             votes = records.votes.get(meeting.code, ())
             if meeting.entered_at:
@@ -186,9 +183,8 @@ def _doubt_meetings(records: Procedures) -> Iterator[ProcedureLead]:
             for vote in votes:
                 if any(_has_tie(records, vote, row) for row in records.proposals.get(vote.subject_code, ())):
                     facts = {"name": vote.public_name}
-                    yield ProcedureLead(
-                        "meeting.interested", [vote.subject_code], {vote.person_id}, facts, meeting.code
-                    )
+                    own = lead._replace(subjects=[vote.subject_code], about={vote.person_id})
+                    yield own._replace(kind="meeting.interested", facts=facts)
 
 
 def _doubt_record(
@@ -235,13 +231,10 @@ def _has_tie(records: Procedures, vote: VoteRow, proposal: ProposalRow) -> bool:
 def _find_copy(
     lead: ProcedureLead, row: PictureRow, earlier: Iterable[PictureRow]
 ) -> Iterator[ProcedureLead]:
-    """Yield the lead with both pictures if an earlier row has the same file, or nearly the same picture."""
-    photo = _read_photo(row)
+    """Yield the lead if an earlier row has the same file. Likeness proves nothing: honest sheets share a form."""
     for other in earlier if row.file_id else ():
-        first = _read_photo(other)
-        pairs = chain(product(photo.hashes[:1], first.hashes), product(photo.hashes, first.hashes[:1]))
-        if other.sha256 == row.sha256 or any((one ^ two).bit_count() <= _COPY_BITS for one, two in pairs):
-            yield lead._replace(facts={"other": other.code}, photos=(first, photo))
+        if other.sha256 == row.sha256:
+            yield lead._replace(facts={"other": other.code}, photos=(_read_photo(other), _read_photo(row)))
             return
 
 
@@ -257,6 +250,7 @@ def _doubt_postings(records: Procedures) -> Iterator[ProcedureLead]:
         for row in postings:
             subjects = _list_subjects(records, row.code) or [row.owner_code]
             lead = ProcedureLead("posting.copied", subjects, {row.by_id}, {}, row.code, notice=row.code)
+            lead = lead._replace(at=row.posted_at)
             earlier = (old for old in postings if old.uploaded_at and old.uploaded_at < row.posted_at)
             copies += _find_copy(lead, row, earlier)
             if row.is_missing:
@@ -271,6 +265,7 @@ def _doubt_postings(records: Procedures) -> Iterator[ProcedureLead]:
 
 def _doubt_objections(records: Procedures) -> Iterator[ProcedureLead]:
     for rows in records.objections.values():
+        rejections: dict[tuple[object, ...], list[ProcedureLead]] = {}
         answers = NameIndex((None, row.answer, row.Objection.text) for row in rows if row.answer)
         for signers in group_by(rows, lambda row: (row.Objection.code, row.at)).values():
             row = max(signers, key=lambda row: len(row.answer or ""))  # a panel's fullest reply
@@ -284,9 +279,15 @@ def _doubt_objections(records: Procedures) -> Iterator[ProcedureLead]:
                 continue
             is_hasty = row.at - objection.entered_at < _HASTY
             if len(row.answer) < (_SHORTEST_HASTY_ANSWER if is_hasty else _SHORTEST_ANSWER):
-                yield lead._replace(kind="objections.curt", facts={"n": len(row.answer)})
-            elif any(
+                lead = lead._replace(kind="objections.curt", facts={"n": len(row.answer)})
+            elif not any(
                 text != objection.text and not titles_alike(text, objection.text)
                 for text in answers.find_similar(None, row.answer, _ANSWERS_ALIKE)
             ):
-                yield lead
+                continue
+            rejections.setdefault((row.at, row.answer, *about), []).append(lead)
+        for together in rejections.values():
+            subjects = sorted({code for lead in together for code in lead.subjects})
+            yield min(together, key=lambda lead: lead.record)._replace(
+                subjects=subjects, repeats=len(together) - 1
+            )

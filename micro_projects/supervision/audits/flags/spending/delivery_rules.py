@@ -62,8 +62,7 @@ def _count_delivered(claim: Claim, description: str) -> int:
     """Count the items that fit a description, or all if none does. A line may count packs."""
     lines: Sequence[Line] = [line for line in claim.lines if share_word(line.title, description)]
     return sum(
-        line.quantity
-        * (max(quantity_rules.count_pieces(line.title), 1) if find_word("pack", line.title) else 1)
+        line.quantity * (quantity_rules.count_contents(line.title) if find_word("pack", line.title) else 1)
         for line in lines or claim.lines
     )
 

@@ -19,6 +19,9 @@ _DAYS |= {"年": 360, "全年": 360, "半年": 180}  # zh only
 _PEOPLE = re.compile(f"{_COUNT}(?:[人位名户]|个(?:孩子|老人|儿童|家庭))")  # zh only
 _NOT_GOODS = "月|小时|孩子|老人|儿童|家庭|小区|网格|楼|单元|社区"  # zh only
 _PIECES = re.compile(f"{_COUNT}[个只件台套盏张把辆册本份组副块具部顶棵盆](?!{_NOT_GOODS})")  # zh only
+_CONTAINS = "共(?![享用])|[合总]计|每|内?含|[配带]有"  # zh only
+_PARTS = re.compile(f"({_PIECES.pattern}[^,;。、\\n]{{0,8}}?),?(?:{_CONTAINS})[^,;。\\n]*")  # zh only
+"""A count of goods, and then of their parts: 4台，共40个插口."""
 _UNIT = f"平方米|平米|m2|米(?![宽高深])|[个台套盏张把组块棵扇根座处](?!{_NOT_GOODS}|工作日)"  # zh only
 _MEASURE = re.compile(f"{_COUNT}({_UNIT})")
 _SQUARE_METRES = {"平米": "平方米", "m2": "平方米"}  # zh only
@@ -79,10 +82,10 @@ def count_people(text: str) -> int:
 
 
 def list_pieces(text: str) -> list[tuple[str, int]]:
-    """Return each clause that counts goods, with its last count."""
+    """Return each clause that counts goods, with its last count. Their parts are not goods."""
     return [
         (clause, parse_number(numbers[-1]))
-        for clause in _CLAUSES.split(_clean_text(text))
+        for clause in _CLAUSES.split(_PARTS.sub(r"\1", _clean_text(text)))
         if (numbers := _PIECES.findall(clause))
     ]
 
@@ -90,6 +93,11 @@ def list_pieces(text: str) -> list[tuple[str, int]]:
 def count_pieces(text: str) -> int:
     """Return the largest number of goods that a text names, or 0."""
     return max((count for _clause, count in list_pieces(text)), default=0)
+
+
+def count_contents(text: str) -> int:
+    """Return how many pieces a pack holds, or 1."""
+    return max(map(parse_number, _PIECES.findall(_clean_text(text))), default=1) or 1
 
 
 def read_measures(text: str) -> list[tuple[str, int]]:

@@ -29,16 +29,13 @@ from micro_projects.supervision.audits.flags.catalogue import CHECKS, apply_proj
 from micro_projects.supervision.audits.flags.contracts.catalogue import find_leads as find_contract_leads
 from micro_projects.supervision.audits.flags.contracts.queries import load_dealings
 from micro_projects.supervision.audits.flags.contracts.rows import Dealings
-from micro_projects.supervision.audits.flags.descriptions import describe_lead
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_queries import load_history
-from micro_projects.supervision.audits.flags.earlier_rules import (
-    Undone,
-)
 from micro_projects.supervision.audits.flags.money_queries import load_financial_rows
 from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
 from micro_projects.supervision.audits.flags.row_keys import list_own_codes
+from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
 from micro_projects.supervision.audits.flags.spending.catalogue import find_leads
 from micro_projects.supervision.audits.flags.spending.queries import load_spending
 from micro_projects.supervision.audits.flags.spending.rows import Expense, Spending
@@ -64,17 +61,13 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
     if not rows:
         return Markup()
     projects = [project for project, _version in rows]
-    history = load_history()
-    paths = sorted({project.path for project in projects})
-    spending = load_spending(paths, history)
-    dealings = load_dealings(paths, spending.claims, history)
+    spending, dealings, leads = _collect_leads(projects)
     claims = {claim.code: claim for claim in spending.claims}
     spent = {deal.code: deal.total for deal in dealings.deals} | {
         claim.code: claim.spent for claim in spending.claims
     }
     expenses = group_by(spending.expenses, lambda expense: expense.code)
     exceptions = group_by(dealings.exceptions, lambda record: record.code)
-    leads = _collect_leads(projects, spending, dealings, history)
     versions = [version for _project, version in rows if version]
     texts = {
         version.proposal_id: redacted_text.redact_text(version.words, redacted)
@@ -97,6 +90,12 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
     ]
     page = render_template("supervision/audits/flags/_review.html", reviews=reviews, named=only_flagged)
     return Markup(page)  # nosec B704 - the template escapes its values
+
+
+def list_spending_leads(codes: Collection[str], actor: Actor) -> list[ShownLead]:
+    """Return the leads that `render_review` shows the actor."""
+    projects = [project for project, _version in _list_reviewed(codes, actor)]
+    return [lead for leads in _collect_leads(projects)[2].values() for lead in leads] if projects else []
 
 
 def _has_wrong_buyer(project: Project, expenses: Sequence[Expense]) -> bool:
@@ -133,11 +132,12 @@ def _list_reviewed(codes: Collection[str], actor: Actor) -> list[tuple[Project, 
     ]
 
 
-def _collect_leads(
-    projects: Sequence[Project], spending: Spending, dealings: Dealings, history: Sequence[Undone]
-) -> dict[str, list[tuple[str, str, bool]]]:
-    """Return (flag's name, sentence, whether it rests on a corrected value) by project code, most serious first."""
+def _collect_leads(projects: Sequence[Project]) -> tuple[Spending, Dealings, dict[str, list[ShownLead]]]:
+    """Return the records of the projects' areas, and the leads by project code, most serious first."""
+    history = load_history()
     paths = sorted({project.path for project in projects})
+    spending = load_spending(paths, history)
+    dealings = load_dealings(paths, spending.claims, history)
     rulesets, _windows = flag_queries.cycles(paths)
     _current, with_earlier_costs, signed = flag_queries.load_projects_and_contracts(paths, rulesets)
     money = load_financial_rows(paths, now())
@@ -152,10 +152,10 @@ def _collect_leads(
     found["variation_pattern"] = [
         lead for lead in found["variation_pattern"] if all(party.name for party in lead.parties[:2])
     ]
-    leads: dict[str, list[tuple[str, str, bool]]] = {project.code: [] for project in projects}
+    by_code = {project.code: project for project in projects}
+    leads: dict[str, list[ShownLead]] = {code: [] for code in by_code}
     for check in sorted(CHECKS, key=lambda check: -check.seriousness):
         for row in found.get(check.code, ()):
             for code in leads.keys() & list_own_codes(row):
-                sentence = describe_lead(check, row).sentence
-                leads[code].append((_(check.name), sentence, getattr(row, "is_corrected", False)))
-    return leads
+                leads[code].append(word_lead(check, row, [by_code[code]]))
+    return spending, dealings, leads
