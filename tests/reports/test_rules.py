@@ -19,7 +19,13 @@ from micro_projects.reports.compliance.rules import (
     check_discussion,
     was_box_checked,
 )
-from micro_projects.reports.dossier.rules import PROGRESS, build_file_name, explain_absence, omit_items
+from micro_projects.reports.dossier.rules import (
+    PROGRESS,
+    build_file_name,
+    explain_absence,
+    omit_items,
+    remove_hashes,
+)
 from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 
 
@@ -109,11 +115,19 @@ def test_every_exported_state_can_be_imported():
 
 def test_dossier_chapter_counts_as_missing_only_when_due_and_not_imported():
     assert explain_absence("settlement", "executing") == "not_due"
+    assert explain_absence("evaluation", "settled") == "not_due"
+    assert explain_absence("evaluation", "evaluating") == "under_way"
     assert explain_absence("settlement", "closed") == "missing"
     assert explain_absence("settlement", "terminated") == "not_needed"
     assert explain_absence("D1", "closed", urgent=True) == "not_needed"
     assert explain_absence("contract", "closed", imported_at_state="executing") == "imported"
     assert explain_absence("acceptance", "closed", imported_at_state="executing") == "missing"
+
+
+def test_dossier_leaves_out_bookkeeping_and_keeps_what_is_not_zero():
+    aspects = [{"aspect": "noise", "likelihood": 0}, {"aspect": "safety", "likelihood": 2}]
+    facts = {"version": 1, "level": 0, "days_late": 4, "votes": 0, "aspects": aspects}
+    assert remove_hashes(facts) == {"days_late": 4, "votes": 0, "aspects": aspects[1:]}
 
 
 def test_report_months_are_parsed_and_listed():

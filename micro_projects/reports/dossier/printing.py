@@ -41,7 +41,9 @@ EntryKey = tuple[int, int]
 MAX_PHOTOS = 120
 """Per chapter; it bounds the memory that one request can use."""
 _OMITTED_FACTS = {
-    "proposal.opinion": ("kind", "favourable", "version"),
+    "proposal.opinion": ("kind", "favourable"),
+    "proposal.approved": ("approved",),
+    "project.acceptance_requested": ("number",),
     "supervision.assigned": ("rotation",),
 }
 """Facts that an entry's sentence already states, or that mean nothing without their draw codes."""

@@ -108,6 +108,17 @@ STATUSES = {
 HASH = re.compile(r"(?:sha256:)?[0-9a-f]{40,}")
 _DRAW_CODE = re.compile(r"(?!\d+$)[0-9a-f]{12,}")
 """A shortened hash. Digits alone may be an invoice number."""
+_BOOKKEEPING = ("salt", "lot", "version", "simplified", "became", "was", "serving", "milestone")
+"""Facts that only a verifier reads, or that an entry's sentence states."""
+_OMITTED_IF_ZERO = (
+    "level",
+    "days_late",
+    "invalid",
+    "supplements",
+    "penalty",
+    "retention",
+    "confirms_earlier",
+)
 MAX_NAME_BYTES = 150
 """Keeps an unpacked attachment's name within what file systems allow."""
 
@@ -142,12 +153,14 @@ def omit_items(minutes: str, numbers: Sequence[int], note: str) -> str:
 
 
 def remove_hashes(facts: Any) -> Any:
-    """Return a log entry's facts without the hashes and salts that only a verifier reads."""
+    """Return a log entry's facts without hashes, bookkeeping and the risks that do not apply."""
+    if isinstance(facts, dict) and facts.get("likelihood") == 0:
+        return {}
     if isinstance(facts, dict):
         return {
             key: remove_hashes(value)
             for key, value in facts.items()
-            if key not in ("salt", "lot") and not _is_hash(value)
+            if key not in _BOOKKEEPING and not _is_hash(value) and (value or key not in _OMITTED_IF_ZERO)
         }
     if isinstance(facts, list):
         return [kept for value in facts if not _is_hash(value) and (kept := remove_hashes(value)) != {}]
