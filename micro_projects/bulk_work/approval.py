@@ -11,7 +11,7 @@ from sqlalchemy import select
 from wtforms import SelectField, StringField
 
 from micro_projects.bulk_work.proposal_table import ProposalTable
-from micro_projects.bulk_work.table import Column, RowForm, build_choices
+from micro_projects.bulk_work.table import Column, Row, RowForm, build_choices
 from micro_projects.deliberation.discussion.opinions.queries import in_force
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -21,6 +21,7 @@ from micro_projects.proposals.notice_queries import select_result_release_time
 from micro_projects.proposals.proposal.forms import ApprovalMeetingForm, DecisionForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.decision_actions import MOST_TEXT, Ruling, decide
+from micro_projects.voting.results.background import describe_backgrounds
 from micro_projects.voting.rounds.models import FINAL_COST, RoundProject
 from micro_projects.web.forms import (
     Form,
@@ -73,6 +74,13 @@ class ApprovalTable(ProposalTable):
         self.prices |= {row[0]: row[1] for row in db.session.execute(costs.order_by(RoundProject.round_id))}
         cleared = select(Proposal.id).where(Proposal.id.in_(ids), select_result_release_time().is_not(None))
         self.cleared = set(db.session.scalars(cleared))
+        self.backgrounds = describe_backgrounds([proposal.code for proposal in proposals])
+
+    def build_row(self, record: Proposal) -> Row[Proposal]:
+        """Create a proposal's row, with its background."""
+        row = super().build_row(record)
+        row.paragraphs = self.backgrounds.get(record.code, ())
+        return row
 
     def is_waiting(self, record: Proposal) -> bool:
         """Return whether the proposal awaits approval."""

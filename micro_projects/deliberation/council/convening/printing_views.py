@@ -6,6 +6,7 @@ from flask import redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
+from micro_projects.deliberation.council import hookspecs
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
@@ -78,6 +79,7 @@ def _build_agenda(code: str) -> Document:
     items = session_state.load_session_state(session).items
     texts = [stored_messages.format_stored_message(item.title, item.title_facts) for item in items]
     obstacles = find_item_obstacles(session, items, now())
+    backgrounds = hookspecs.describe_backgrounds([item.subject_code for item in items])
     motions = [
         [
             *([_(obstacles[item.number])] if item.number in obstacles else []),
@@ -91,6 +93,7 @@ def _build_agenda(code: str) -> Document:
                 if item.purpose != "free"
                 else []
             ),
+            *backgrounds.get(item.subject_code, ()),
             *([_("材料校验值：%(hash)s", hash=item.paper_hash.hex())] if item.paper_hash else []),
         ]
         for item in items
