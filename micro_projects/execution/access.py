@@ -34,6 +34,8 @@ ACTS = {
     "project.open_quotations": role("officer", "worker"),
     "project.award": role("officer"),
     "project.reinvite": role("officer"),
+    "project.request_withdrawal": role("officer"),
+    "project.decide_withdrawal": role("finance"),
     "project.rescope": role("worker", "officer"),
     "project.contract": role("officer"),
     "project.start": role("officer", "worker"),

@@ -7,7 +7,7 @@ from micro_projects.execution.contractors.rules import GROUNDS
 from micro_projects.execution.external_awards.rules import SOURCES
 from micro_projects.execution.imported import disclosures as imported_disclosures
 from micro_projects.execution.payments.rules import SENT_BACK
-from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
+from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS, WITHDRAWN
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.execution.purchases.rules import ENTRY_METHODS, METHODS
@@ -111,13 +111,19 @@ KINDS = (
     DisclosureKind(
         "project.quotations_void",
         N_("报价作废"),
-        N_("因报价无法开启或程序不合规定，全部报价作废时，公开作废情况。"),
+        N_("因报价无法开启、程序不合规定或邀请被撤回，全部报价作废时，公开作废情况。"),
         "project.open_quotations",
+    ),
+    DisclosureKind(
+        "project.award_withdrawal",
+        N_("撤回申请"),
+        N_("申请撤回中选结果或报价邀请，或财务不同意撤回时，公开理由。"),
+        "project.request_withdrawal",
     ),
     DisclosureKind(
         "project.award_cancelled",
         N_("中选取消"),
-        N_("因异议成立或中选单位在签合同前被暂停承接，取消中选资格时，公开有关情况。"),
+        N_("签合同前，因异议成立、单位被暂停承接或经确认撤回而取消中选时，公开有关情况。"),
         "objection.decide",
     ),
     DisclosureKind(
@@ -264,7 +270,7 @@ CODES = termination_disclosures.CODES | {
     "notice.why": WHYS,
     "project.became": STATES,
     "project.ground": GROUNDS,
-    "project.outcome": {**OUTCOMES, FIRM_SUSPENDED: N_("暂停承接")},
+    "project.outcome": {**OUTCOMES, FIRM_SUSPENDED: N_("暂停承接"), WITHDRAWN: VOID[WITHDRAWN]},
     "project.state": VARIATION_STATES,
     "project.was": STATES,
     "project.what": WAITS | NAMELESS,

@@ -131,9 +131,9 @@ def waits_for(subject_id: int, notice: Any) -> bool:
     if notice.kind != "E1":
         return True
     award = award_queries.award(subject_id)
-    return (
-        award is not None and contractor_queries.suspended_until(award.contractor_id, context.now()) is None
-    )
+    if award is None or not is_latest_notice(notice, queries.by_id(subject_id)):
+        return False
+    return contractor_queries.suspended_until(award.contractor_id, context.now()) is None
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:

@@ -81,16 +81,15 @@ def year(app, clock):
     return year
 
 
-def test_slide_takes_one_meeting_one_delivery_and_one_payment(year, tmp_path):
+def approve_slide(year, kind="goods"):
+    """Take the proposal to approval, and return the days from the end of proposing to the vote."""
     text = {
         "title": "添置儿童滑梯",
         "problem": "孩子没处玩。",
         "wish": "装一座滑梯。",
         "location": "中心花园",
     }
-    year.residents[0].submit(
-        f"/c/{PLACE}/2026/proposals/new", kind="goods", estimate="26000", send="1", **text
-    )
+    year.residents[0].submit(f"/c/{PLACE}/2026/proposals/new", kind=kind, estimate="26000", send="1", **text)
     for neighbour in year.residents[-2:]:
         neighbour.submit(f"/proposals/{SLIDE}", "/second")
     with year.app.app_context():
@@ -118,6 +117,11 @@ def test_slide_takes_one_meeting_one_delivery_and_one_payment(year, tmp_path):
     year.wait_until(year.post(f"{BATCH}-D3"))
     year.submit("officer", f"/bulk/{BATCH}/approval")
     year.wait(minutes=1)
+    return days_to_vote
+
+
+def test_slide_takes_one_meeting_one_delivery_and_one_payment(year, tmp_path):
+    days_to_vote = approve_slide(year)
 
     year.stage = "to contract"
     assert (
@@ -158,6 +162,59 @@ def test_slide_takes_one_meeting_one_delivery_and_one_payment(year, tmp_path):
         assert project_queries.contract(project.id).retention == 0
         assert project.retention_until == project.in_use_on.replace(year=project.in_use_on.year + 1)
         assert len(db.session.scalars(select(CouncilSession)).all()) == 2  # the other opened the year
+    year.check_records(tmp_path)
+
+
+@pytest.mark.parametrize("kind", ["goods", "works"])
+def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, kind):
+    approve_slide(year, kind)
+    year.submit("moderator", f"/projects/{SLIDE}/supervise/stand-in", agreed="y")
+    bids = (
+        {"bidder": "何大力", "amount": "24000", "won": "y", "kind": "individual", "phone": "075588880002"},
+        {"bidder": "童乐游乐设备有限公司", "amount": "25500", **FIRM},
+    )
+    fields = {f"bids-{index}-{name}": value for index, bid in enumerate(bids) for name, value in bid.items()}
+    fields |= {"source": "paper_quotations", "awarded_on": str(year.today), "days": "10"}
+    year.wait(days=7)
+    year.follow("officer", "/external-award", ["scan"], **fields)
+    year.wait_until(year.post(f"{SLIDE}-E1"))
+    year.submit("officer", f"/projects/{SLIDE}/withdrawal", reason="何师傅来电放弃。")
+    year.follow("finance", "/withdrawal/decide", confirmed="yes")
+    year.follow("officer", "/award", contractor="2", reason="顺延第二名。")
+    year.wait_until(year.post(f"{SLIDE}-E1.2"))
+
+    signed_on = str(year.today)
+    due_on = year.today + timedelta(days=10)
+    done_on = str(due_on - timedelta(days=2))
+    year.wait(days=7)
+    terms = {
+        "signed_on": signed_on,
+        "starts_on": signed_on,
+        "ends_on": str(due_on),
+        "milestones-0-due_on": str(due_on),
+    }
+    if kind == "goods":
+        terms |= {"daily_penalty": "0.05", "most_penalty": "5"}
+    year.follow("officer", "/contract", **terms)
+    year.wait(days=8)
+    line = {"lines-0-delivered_on": done_on, "lines-0-title": "滑梯", "lines-0-quantity": "1"}
+    delivery = line if kind == "goods" else {"done_on": done_on}
+    year.follow("worker", "/deliver", ["paper"], text="已安装。", **delivery)
+    checklist = year.staff["district"].get(f"/projects/{SLIDE}/acceptance/cosign").form("/cosign")
+    assert checklist.values["done_on"] == [done_on]
+    year.wait(days=7)
+    year.sign_acceptance(SLIDE)
+    year.pay(SLIDE)
+
+    visitor = year.residents[0]
+    for notice in ("E3", "E4"):
+        facts = visitor.client.get(f"/notices/{SLIDE}-{notice}.json").json()["facts"]
+        assert (facts["days_late"], facts["done_on"]) == (0, done_on)
+        assert facts["entered_on"] == str(due_on + timedelta(days=5))
+    assert ("每逾期一天" in visitor.get(f"/projects/{SLIDE}/plan").text) == (kind == "goods")
+    assert "合同未约定修复时限" in visitor.get(f"/projects/{SLIDE}/warranty").text
+    with year.app.app_context():
+        assert project_queries.settlement(project_queries.project(SLIDE).id).paid == Money.yuan(25_500)
     year.check_records(tmp_path)
 
 

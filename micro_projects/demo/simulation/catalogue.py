@@ -48,7 +48,7 @@ MISHAPS = (
     Mishap("budget_cut", "proposal.screen", procedure_mishaps.cut_budget),
     Mishap("year_end", r"(project|proposal)\.", procedure_mishaps.cross_year_end, moves_money=True),
     Mishap("supervisor_resigns", "project.(inspect|cosign)", project_mishaps.resign_as_supervisor, 4),
-    Mishap("paper_contractor", "project.procure", project_mishaps.hire_on_paper),
+    Mishap("paper_contractor", "project.(procure|record_award)", project_mishaps.hire_on_paper),
     Mishap("late_contractor", "project.deliver", project_mishaps.deliver_late),
     Mishap("failed_inspection", "project.(inspect|verify) ", project_mishaps.fail_milestone, 2),
     Mishap("failed_acceptance", "project.cosign", project_mishaps.fail_acceptance, 3),

@@ -107,6 +107,13 @@ def _invite_quotations(world: World, task: Task) -> Answers:
     return {"opens_at": f"{world.format_day(14)}T09:00"}  # enough working days even across a holiday week
 
 
+def _invite_online(world: World, player: Player, task: Task, answers: Answers) -> Page:
+    """Invite sealed quotations, although a small council's task leads to the paper form."""
+    page = world.open_record(player, task.code)
+    path = ["/procure"] if page.find_link("/procure") else ["/procurement", "/reinvite"]
+    return player.submit(player.follow(page, *path), answers={**_invite_quotations(world, task), **answers})
+
+
 def _write_invoice(world: World, task: Task) -> Answers:
     return {"number": str(world.rng.randrange(10**7, 10**8)), "issued_on": world.format_day(), "tax": "0"}
 
@@ -273,6 +280,7 @@ def register_firm(player: Player, task: Task) -> Page:
 _ROUTINES: dict[str, Callable[[World, Player, Task, Answers], Page]] = {
     "cycle.plan": lambda world, player, task, answers: plan_year(world, player, player.open(task.url)),
     "project.contract": _sign_contract,
+    "project.record_award": _invite_online,
     "project.deliver": _deliver,
     "bank.order": _order_payments,
     "bank.enter_account": _name_account,

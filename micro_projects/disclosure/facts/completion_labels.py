@@ -48,12 +48,15 @@ LABELS = {
     "staff_yes": N_("代录的回答中认为已解决的人数"),
     "participants_asked": N_("当场反馈的参加者人数"),
     "participants_satisfied": N_("其中满意的人数"),
+    "price_change": N_("本次中选价与之相比"),
+    "withdrawn_awards": N_("此前撤回的中选结果"),
     "seller": N_("商家"),
 }
 AT = {
     "activities": {"ends_at": N_("结束时间")},
     "disagreements": {"about": N_("意见所涉事项"), "answer": N_("街道答复"), "text": N_("承接单位陈述")},
     "faults": {"due_at": N_("整改期限"), "item": N_("具体事项"), "reason": N_("不合格情况")},
+    "withdrawn_awards": {"name": N_("单位名称"), "reason": N_("撤回理由")},
     "variations": {"days": N_("工期变化（天）"), "fen": N_("金额变化"), "number": N_("变更序号")},
 }
 """Labels that apply only under a given parent key (see `places.LABELS_AT`)."""

@@ -131,7 +131,7 @@ SHARES = frozenset(
     ).split()
 )
 """Keys whose integers are hundredths of a per cent."""
-CHANGES = frozenset({("notice.E6", "fen"), ("variations", "fen")})
+CHANGES = frozenset({("notice.E6", "fen"), ("variations", "fen"), ("withdrawn_awards", "price_change")})
 """(context, key) pairs whose amounts are increases or decreases."""
 TENTHS = frozenset({"satisfaction"})
 """Keys whose integers are tenths."""
@@ -168,6 +168,7 @@ COLUMNS: Mapping[str, tuple[str, ...]] = {
     "postings": ("act", "subject", "amount", "from", "to", "number"),
     "projects": ("title", "code", "funded", "score", "votes", "cost", "group", "text_hash"),
     "quotations": ("name", "contractor", "fen", "days", "text", "receipt", "salt"),
+    "withdrawn_awards": ("name", "fen", "price_change", "reason"),
     "tied": ("name", "why", "other", "role", "person"),
     "vote": ("yes", "no", "abstain"),
 }

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from flask_babel import gettext as _
+from flask_babel import pgettext
 
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
@@ -21,7 +22,7 @@ _KEY_FACTS = {
     "C1": ("phases",),
     "D2": ("discussion_summary", "summarised_by"),
     "D3": ("differences",),
-    "E1": ("reason", "method", "quotations", "independent", "tied", "winner_written_off"),
+    "E1": ("withdrawn_awards", "reason", "method", "quotations", "independent", "winner_written_off"),
     "E2": ("month", "paid", "late"),
     "E3": ("reason", "done_on", "entered_on", "days_late"),
     "E4": (
@@ -74,6 +75,8 @@ class Digest:
     other_facts: _Facts
     needs_summary: bool
     """Whether the signed summary says something more."""
+    ties: Sequence[str] = ()
+    """A sentence for each tie of a bidder. `other_facts` has the details."""
 
 
 def build_digest(kind: str, facts: _Facts | None) -> Digest:
@@ -94,7 +97,15 @@ def build_digest(kind: str, facts: _Facts | None) -> Digest:
         key_facts={key: facts[key] for key in keys},
         other_facts={key: value for key, value in facts.items() if key not in keys},
         needs_summary=is_unusual or not headline or kind not in _TOLD_BY_FACTS,
+        ties=list(dict.fromkeys(map(_describe_tie, facts.get("tied", ())))) if kind == "E1" else (),
     )
+
+
+def _describe_tie(tie: _Facts) -> str:
+    is_member = tie.get("role") == "council_member"  # its label is a plural in English
+    role = pgettext("one", "议事会成员") if is_member else _read_text(tie, "role")
+    other = _read_text(tie, "other") or _("%(role)s%(person)s", role=role, person=_read_text(tie, "person"))
+    return str(_("%(other)s与报价单位%(firm)s有关联。", other=other, firm=_read_text(tie, "name")))
 
 
 def _list_rows(facts: _Facts) -> list[_Facts]:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
@@ -94,7 +96,7 @@ def contract(
     if not project.urgent_start:
         notice_actions.require_gate(project.ref, "E1", now)
     award = require_found(award_queries.award(project.id), refusals.NO_AWARD)
-    ruleset = get_contract_rules(project, terms.retention)
+    ruleset = apply_agreed_terms(project, terms)
     require_unblocked(project, "contract")
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
@@ -114,6 +116,7 @@ def contract(
         retention=ruleset.retention,
         penalty=ruleset.penalty,
         penalty_most=ruleset.penalty_most,
+        defect_days=terms.defect_days,
         signed_on=terms.signed_on,
         starts_on=terms.starts_on,
         ends_on=terms.ends_on,
@@ -134,6 +137,17 @@ def contract(
         representative_id = award_queries.get_representative_id(signed_contract.contractor_id)
         inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
     return signed_contract
+
+
+def apply_agreed_terms(project: Project, terms: Terms) -> Ruleset:
+    """Return the contract's rules, with what a paper contract says in their place."""
+    ruleset = get_contract_rules(project, terms.retention)
+    return replace(
+        ruleset,
+        penalty=ruleset.penalty if terms.penalty is None else terms.penalty,
+        penalty_most=ruleset.penalty_most if terms.penalty_most is None else terms.penalty_most,
+        defect_days=ruleset.defect_days if terms.defect_days is None else terms.defect_days,
+    )
 
 
 def store_contract(

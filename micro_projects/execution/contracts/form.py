@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import fields
+from dataclasses import fields, replace
+from decimal import Decimal
 from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, FieldList, FormField, IntegerField, StringField
+from wtforms import DateField, DecimalField, FieldList, FormField, IntegerField, StringField
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
@@ -17,6 +18,7 @@ from micro_projects.web.forms import Form, MoneyField, at_most, required
 
 ROWS = 12
 """The number of milestone rows in the form."""
+_LEAST_PERCENT = Decimal("0.01")
 
 
 class MilestoneRow(Form):
@@ -62,11 +64,30 @@ class ContractForm(Form):
     starts_on = DateField(_l("开工日期"), [required()])
     ends_on = DateField(_l("完工日期"), [required()])
     retention = IntegerField(_l("约定的质保金比例（百分比）"), [Optional(), NumberRange(0, 10)])
+    daily_penalty = DecimalField(
+        _l("约定的每日违约金（合同金额的百分比）"),
+        [Optional(), NumberRange(_LEAST_PERCENT, 1)],
+        description=_l("照合同填写，如万分之五填0.05。未约定的不填。"),
+    )
+    most_penalty = DecimalField(
+        _l("约定的违约金上限（百分比）"), [Optional(), NumberRange(_LEAST_PERCENT, 30)]
+    )
+    repair_days = IntegerField(
+        _l("约定的保修期内修复时限（工作日）"),
+        [Optional(), NumberRange(1, 60)],
+        description=_l("未约定的不填。"),
+    )
+    is_copied = False
+    """Whether the last three terms are copied from a paper contract. Otherwise the rules set them."""
     milestones = FieldList(FormField(MilestoneRow, label=_l("节点")), label=_l("节点"))
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Validate the form, requiring a title, weight and date in every non-empty milestone row."""
         is_valid: bool = super().validate(extra_validators)
+        daily = self.daily_penalty.data
+        if is_valid and daily and daily > (self.most_penalty.data or 0):
+            self.most_penalty.errors = [_l("请填写上限，不得低于每日违约金。合同未写明的，请填30。")]
+            is_valid = False
         for row in self.milestones:
             if row.form.is_empty():
                 continue
@@ -98,7 +119,7 @@ class ContractForm(Form):
 
     def terms(self) -> Terms:
         """Return the entered contract number, amounts and dates."""
-        return Terms(
+        terms = Terms(
             self.number.data,
             self.amount.data or ZERO,
             self.advance.data or ZERO,
@@ -107,6 +128,11 @@ class ContractForm(Form):
             self.ends_on.data,
             self.retention.data,
         )
+        if not self.is_copied:
+            return terms
+        penalty = round(100 * (self.daily_penalty.data or 0))
+        most = round(100 * (self.most_penalty.data or 0)) if penalty else 0
+        return replace(terms, penalty=penalty, penalty_most=most, defect_days=self.repair_days.data or 0)
 
     def parts(self) -> list[PlannedMilestone]:
         """Return the milestones entered in the non-empty rows."""

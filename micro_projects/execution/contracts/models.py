@@ -49,6 +49,8 @@ class Contract(Base):
     """The daily penalty for late completion (逾期违约金), in basis points of the amount."""
     penalty_most: Mapped[int]
     """The cap on the total penalty, in basis points of the amount."""
+    defect_days: Mapped[int | None] = mapped_column(default=None)
+    """The working days agreed for a warranty repair: 0 if the contract names none, None if the rules' apply."""
     signed_on: Mapped[date]
     starts_on: Mapped[date]
     ends_on: Mapped[date]

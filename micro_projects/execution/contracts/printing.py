@@ -102,6 +102,8 @@ def _build_clauses(kind: str, ruleset: Ruleset, *, warranty: bool = True) -> lis
         if ruleset.penalty
         else _("迟延完成不按天计违约金。"),
         _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修复。", days=ruleset.defect_days)
+        if warranty and ruleset.defect_days
+        else _("质保期内出现的缺陷，乙方应免费修复。")
         if warranty
         else _("乙方应记录每场服务的日期和人数，留存照片，并收集参加者的反馈。"),
         _("节点、付款、变更、验收和决算情况均予公开，个人信息作遮盖处理。乙方不得向居民另行收费。"),

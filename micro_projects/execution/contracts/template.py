@@ -23,6 +23,10 @@ class Terms:
     ends_on: date
     retention: int | None = None
     """The percentage that a small council agreed to hold back, where its default is none."""
+    penalty: int | None = None
+    """As `Contract.penalty`. This and the following terms are those of the rules if None."""
+    penalty_most: int | None = None
+    defect_days: int | None = None
 
 
 @dataclass(frozen=True, slots=True)

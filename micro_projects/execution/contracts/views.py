@@ -76,6 +76,7 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
             project.kind, number, basis.award.amount, days, today, is_repair=is_repair
         )
     form = ContractForm.drafted(*draft).with_room()
+    form.is_copied = ruleset.small_council or basis.firm.on_paper
     if project.kind != "works":
         form.starts_on.label.text = _("开始日期")
         form.ends_on.label.text = _("结束日期")
@@ -97,7 +98,12 @@ def contract_text(code: str) -> ResponseReturnValue:
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
     office = contract_queries.office(project)
     wish = apply_description(project, redact_version(basis.resolved)).wish if basis.resolved else ""
-    arguments = (form.terms(), form.parts(), get_contract_rules(project, form.retention.data), now())
+    arguments = (
+        form.terms(),
+        form.parts(),
+        contract_actions.apply_agreed_terms(project, form.terms()),
+        now(),
+    )
     return documents.send_pdf(
         lambda: printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"
     )

@@ -47,7 +47,7 @@ def require_recordable(project: Project) -> None:
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require(project_queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     previous = award_queries.procurement(project.id)
-    require(previous is None or previous.opened_at is not None, refusals.NOT_OPENED)
+    require(not (previous and previous.awaits_opening), refusals.NOT_OPENED)
 
 
 def record_award(by: Actor, project: Project, record: AwardRecord, now: datetime) -> Award:

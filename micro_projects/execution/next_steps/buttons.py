@@ -100,7 +100,9 @@ def _list_procurement_options(
     page: ProjectPage, steps: set[str], variation: Variation | None, by: Actor
 ) -> list[Option]:
     project = page.project
-    is_choosing = steps & {"award", "reinvite", "rescope"} and variation is None
+    is_choosing = steps & {"award", "reinvite", "record_award", "rescope"} and variation is None
+    invitation = page.procurement if project.state == "procuring" else None
+    may_withdraw = invitation and not invitation.void_at and "decide_withdrawal" not in steps
     has_quoted = project.state == "procuring" and procurement_queries.of_bidder(by, page.procurement)
     announce = N_("预告维修日期") if project.small_repair else N_("预告活动或到货日期")
     return [
@@ -111,8 +113,14 @@ def _list_procurement_options(
             "purchase",
             project.stopped_at and can_purchase(project),
         ),
-        Option(N_("邀请报价"), "procure", "procure", "purchase" in steps),
-        Option(N_("查看报价、确定中选单位"), "procurement", "award", is_choosing),
+        Option(N_("邀请报价"), "procure", "procure", steps & {"purchase", "record_award"} and not invitation),
+        Option(N_("查看报价、确定中选单位"), "procurement", "award", is_choosing and invitation),
+        Option(
+            N_("撤回中选结果") if page.award else N_("撤回报价邀请"),
+            "request_withdrawal",
+            "request_withdrawal",
+            may_withdraw,
+        ),
         Option(
             N_("登记系统外的采购结果"),
             "record_external_award",

@@ -29,6 +29,7 @@ from micro_projects.execution.next_steps.rows import ContractRow, TaskRow
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.procurement.queries import list_barred_from_withdrawal
 from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project import interest_queries, queries
 from micro_projects.execution.project.step_rules import STEPS, list_checked_people
@@ -84,6 +85,8 @@ class PeopleFinder:
             barred |= project.get_related(*interest_queries.RECUSED)
             if project.row.proposal_id is None and project.contract:  # imported, so no ties were recorded
                 barred |= self._tied_to_firms[project.contract.person_id]
+        if what == "decide_withdrawal":
+            barred |= list_barred_from_withdrawal(project.row.id)
         if what == "decide_account":
             barred |= project.get_related("handler")
         if task.what in OF_PAYMENTS:

@@ -364,6 +364,7 @@ def _select_relations(project_ids: Sequence[int]) -> Executable:
     bidders = select(Procurement.project_id, literal("bidder"), Contractor.person_id).where(
         Procurement.project_id.in_(ids),
         Procurement.opened_at.is_(None),
+        Procurement.void_at.is_(None),
         Quotation.procurement_id == Procurement.id,
         Quotation.sealed.is_not(None),
         Contractor.id == Quotation.contractor_id,

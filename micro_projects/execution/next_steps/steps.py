@@ -110,13 +110,13 @@ def list_steps(scope: Scope) -> list[NextStep]:
     choices = load_award_choices(
         {project.row.id: project.get_related(*interest_queries.PROPOSERS) for project in awarding}, scope.now
     )
-    return [
-        procurement_steps.adapt_award_step(finder, step, project, choices[project.row.id])
-        if step.name == "project.award" and project.row.id in choices
-        else step
-        for project in projects
-        for step in _list_project_steps(finder, project)
-    ]
+    steps = []
+    for project in projects:
+        for step in _list_project_steps(finder, project):
+            if step.name == "project.award" and project.row.id in choices:
+                step = procurement_steps.adapt_award_step(finder, step, project, choices[project.row.id])
+            steps.append(procurement_steps.prefer_paper_form(finder, step, project))
+    return steps
 
 
 def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[NextStep]:

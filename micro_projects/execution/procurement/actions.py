@@ -20,12 +20,14 @@ from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import sealing
 from micro_projects.execution.procurement.models import Procurement, ProcurementFile, Quotation
 from micro_projects.execution.procurement.queries import (
+    list_bidder_ids,
     list_reusable_documents,
     open_at,
     papers_of,
     rescoped_since,
 )
 from micro_projects.execution.procurement.receipt import QuotationContent
+from micro_projects.execution.procurement.rules import WITHDRAWN
 from micro_projects.execution.project import (
     award_queries,
     hook_queries,
@@ -73,7 +75,8 @@ def procure(
     require_unblocked(project, "procure")
     task_actions.complete_task(project, "procure", now)
     task_actions.complete_task(project, "purchase", now)
-    return _create_invitation(by, project, text, opens_at, attempt=1, now=now, documents=papers or {})
+    attempt = get_next_attempt(award_queries.procurement(project.id))
+    return _create_invitation(by, project, text, opens_at, attempt=attempt, now=now, documents=papers or {})
 
 
 def reinvite(
@@ -93,7 +96,7 @@ def reinvite(
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require_unblocked(project, "award")
     previous = award_queries.procurement(project.id)
-    require(previous is None or previous.opened_at is not None, refusals.NOT_OPENED)
+    require(not (previous and previous.awaits_opening), refusals.NOT_OPENED)
     require(may_reinvite(previous), refusals.ALREADY_REINVITED)
     task_actions.complete_task(project, "award", now)
     carried_documents = {document.what: document.file.id for document in list_reusable_documents(previous)}
@@ -115,6 +118,8 @@ def may_reinvite(before: Procurement | None) -> bool:
 
 def get_next_attempt(previous: Procurement | None) -> int:
     """Return the attempt number, 1 or 2, of the invitation to quote that follows `previous`."""
+    if previous and previous.void_why == WITHDRAWN and not list_bidder_ids(previous.id):
+        return previous.attempt  # with bidders, a second attempt would let one of them win alone
     if previous is None or _is_disregarded(previous):
         return 1
     return previous.attempt if was_quoting_period_cut_short(previous) else 2
@@ -367,6 +372,7 @@ def _require_open_invitation(
 ) -> Procurement:
     """Return the invitation that is still accepting quotations; raises `Refused` if there is none or it has closed."""
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
+    require(invitation.void_at is None, refusals.INVITATION_VOID)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
     require(in_time, closed_refusal, at=invitation.opens_at)
     return invitation

@@ -8,6 +8,7 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places import queries as place_queries
+from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
@@ -68,7 +69,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require_unblocked(project, "award")
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
-    require(invitation.opened_at is not None, refusals.NOT_OPENED)
+    require(not invitation.awaits_opening, refusals.NOT_OPENED)
     require(invitation.void_at is None, refusals.INVITATION_VOID)
     quotations = award_queries.quotations(invitation.id)
     require(quotations, refusals.NO_QUOTATION)
@@ -189,7 +190,25 @@ def _post_award_notice(
         "tied": tie_facts(ties, bidders),
         **({"winner_written_off": written_off.fen} if written_off else {}),
     }
+    if withdrawn := _describe_withdrawn_awards(project, current_award):
+        facts["withdrawn_awards"] = withdrawn
     post(by, "E1", project, message, facts, now, corrects)
+
+
+def _describe_withdrawn_awards(project: Project, current_award: Award) -> list[dict[str, object]]:
+    """Return every award withdrawn since the last contract, so that no chain of them hides the rise in price."""
+    signed_id = max((contract.award_id or 0 for contract in queries.contracts(project.id)), default=0)
+    return [
+        {
+            "name": mark_name(withdrawal.award.contractor),
+            "fen": withdrawal.award.amount.fen,
+            "price_change": (current_award.amount - withdrawal.award.amount).fen,
+            "reason": mark_user_text(withdrawal.reason_told),
+        }
+        for withdrawal in procurement_queries.list_withdrawals(project.id)
+        if withdrawal.award and withdrawal.state == "confirmed"
+        if withdrawal.award.id > signed_id or signed_id == current_award.id
+    ]
 
 
 def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
@@ -268,6 +287,11 @@ def _void_quotations(project: Project, invitation: Procurement, now: datetime) -
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:
     """Cancel an award and, unless the project is terminated, reopen the officer's task to award it."""
+    if withdrawal := procurement_queries.find_open_withdrawal(project.id):
+        audit_trail.apply_transition(
+            withdrawal, procurement_rules.WITHDRAWAL, "lapse", by=by, at=now, project=project.id
+        )
+        task_actions.complete_task(project, "decide_withdrawal", now)
     made.cancelled_at = now
     made.cancelled_reason = reason
     db.session.flush()

@@ -3,10 +3,13 @@
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, column_property, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
-from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.procurement.rules import WITHDRAWAL
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -21,7 +24,7 @@ class Procurement(Base):
         CheckConstraint("attempt IN (1, 2)", name="attempt"),
         CheckConstraint("opened_at IS NULL OR opened_at >= opens_at", name="opened"),
         CheckConstraint("(void_at IS NULL) = (void_why IS NULL)", name="void"),
-        CheckConstraint("void_why IN ('unreadable','procedure','rescoped')", name="void_why"),
+        CheckConstraint("void_why IN ('unreadable','procedure','rescoped','withdrawn')", name="void_why"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -49,6 +52,11 @@ class Procurement(Base):
     text_told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
     )
+
+    @property
+    def awaits_opening(self) -> bool:
+        """Whether it is neither opened nor withdrawn."""
+        return self.opened_at is None and self.void_at is None
 
 
 class ProcurementFile(Base):
@@ -156,9 +164,33 @@ class Award(Base):
     reason_told: Mapped[str] = column_property(
         redacted_columns.redact_column(reason, "project", project_id, "notice.E1", "facts", at=at)
     )
+    contractor: Mapped[Contractor] = relationship(viewonly=True)
 
 
-for table in ("procurement", "quotation", "award"):
+class Withdrawal(HasState, Base):
+    """An officer's request to withdraw an award or, without `award_id`, an invitation (撤回)."""
+
+    __tablename__ = "award_withdrawal"
+    __table_args__ = (CheckConstraint("decided_by <> proposed_by", name="two_people"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
+    procurement_id: Mapped[int] = mapped_column(ForeignKey("procurement.id"))
+    award_id: Mapped[int | None] = mapped_column(ForeignKey("award.id"))
+    notice_id: Mapped[int | None] = mapped_column(ForeignKey("notice.id"))
+    """The notice E1 of the award, once it is withdrawn."""
+    reason: Mapped[str] = mapped_column()
+    proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    reason_told: Mapped[str] = column_property(
+        redacted_columns.redact_column(reason, "project", project_id, "project.award_withdrawal", "said")
+    )
+    award: Mapped[Award | None] = relationship(viewonly=True)
+    invitation: Mapped[Procurement] = relationship(viewonly=True)
+
+
+enforce_transitions("award_withdrawal", WITHDRAWAL)
+for table in ("procurement", "quotation", "award", "award_withdrawal"):
     never_deleted(table)
 append_only("bidder_tie")
 append_only("procurement_file")

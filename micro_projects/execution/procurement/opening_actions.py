@@ -44,6 +44,7 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     require(project.state == "procuring", refusals.NOT_RUNNING)
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
+    require(invitation.void_at is None, refusals.INVITATION_VOID)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
     require_unblocked(project, "open")
     quotations = queries.sealed(invitation.id)

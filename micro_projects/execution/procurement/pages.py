@@ -124,8 +124,10 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
     quotation_count = len(compared.lines)
     if invitation is None:
         return str(_("尚未邀请报价。"))
-    if invitation.opened_at is None:
+    if invitation.awaits_opening:
         return ""  # The template shows the formatted deadline instead.
+    if invitation.void_why == rules.WITHDRAWN:
+        return str(_("第%(n)d次报价邀请已撤回", n=invitation.number))
     if invitation.void_at is not None:
         reason = _(rules.VOID[str(invitation.void_why)])
         return str(_("本次邀请的报价已作废（%(why)s），将重新邀请。", why=reason))
@@ -144,7 +146,7 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
 
 def lede_when_over(invitation: Procurement | None, came: int) -> str:
     """Return the procurement page's lead sentence for a project terminated without an award."""
-    if invitation is not None and invitation.opened_at is None:
+    if invitation is not None and invitation.awaits_opening:
         return str(_("项目已终止，不再接收报价。已收到的报价不予开启，网站不向任何人显示金额。"))
     if came:
         return str(_("收到%(n)d份报价。项目已终止，不再确定中选单位。", n=came))

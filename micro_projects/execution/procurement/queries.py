@@ -21,6 +21,7 @@ from micro_projects.execution.procurement.models import (
     Procurement,
     ProcurementFile,
     Quotation,
+    Withdrawal,
 )
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, PAPERS
 from micro_projects.execution.project.models import Project
@@ -92,6 +93,7 @@ def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
         select(Project, Procurement)
         .join(Procurement, Procurement.project_id == Project.id)
         .where(Project.state == "procuring", Procurement.opened_at.is_(None), Procurement.opens_at > moment)
+        .where(Procurement.void_at.is_(None))
     )
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Procurement.id))]
 
@@ -101,6 +103,7 @@ def running_keys() -> set[bytes]:
     terminated projects.
     """
     query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)
+    query = query.where(Procurement.void_at.is_(None))
     return set(
         db.session.scalars(query.where(Procurement.opened_at.is_(None), Project.state != "terminated"))
     )
@@ -198,3 +201,35 @@ def is_award_effective(project_id: int) -> bool:
     newest = log_queries.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     return bool(newest and newest[1].released_at and db.session.scalar(in_force))
+
+
+def is_award_notice_holding(project_id: int) -> bool:
+    """Return whether any award notice of the project is still running or has an open objection."""
+    return bool(db.session.scalar(select(log_queries.holding("E1", project_id))))
+
+
+def list_withdrawals(project_id: int) -> Sequence[Withdrawal]:
+    """Return a project's confirmed withdrawals and any that can still be decided, oldest first."""
+    is_open = (Withdrawal.state == "proposed") & (Project.state == "procuring")
+    query = select(Withdrawal).join(Project, Project.id == Withdrawal.project_id)
+    query = query.where(Project.id == project_id, is_open | (Withdrawal.state == "confirmed"))
+    return db.session.scalars(query.order_by(Withdrawal.id)).all()
+
+
+def find_open_withdrawal(project_id: int) -> Withdrawal | None:
+    """Return the withdrawal that awaits finance, if any."""
+    return next((row for row in list_withdrawals(project_id) if row.state == "proposed"), None)
+
+
+def list_barred_from_withdrawal(project_id: int) -> set[int | None]:
+    """Return who asked for the open withdrawal, and who has a recorded tie to any of its bidders."""
+    withdrawal = find_open_withdrawal(project_id)
+    if withdrawal is None:
+        return set()
+    return {withdrawal.proposed_by, *(tie.person_id for tie in ties(withdrawal.procurement_id))}
+
+
+def list_bidder_ids(procurement_id: int) -> Sequence[int]:
+    """Return the representatives of an invitation's bidders, also before the opening."""
+    query = select(Contractor.person_id).join(Quotation, Quotation.contractor_id == Contractor.id)
+    return db.session.scalars(query.where(Quotation.procurement_id == procurement_id)).all()

@@ -24,7 +24,7 @@ def rescope(by: Actor, project: Project, amount: Money, scope: bool, reason: str
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     invitation = award_queries.procurement(project.id)
-    require(invitation is None or invitation.opened_at is not None, refusals.NOT_OPENED)
+    require(not (invitation and invitation.awaits_opening), refusals.NOT_OPENED)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     require(amount or scope, refusals.NOTHING_VARIED)
     require(reason.strip(), refusals.REASON_NEEDED)

@@ -79,6 +79,7 @@ TOLD_BY = {
     "fund": "money.commit",
     **dict.fromkeys(("import_funded", "import_contracted", "import_executing"), "money.opening"),
     "procure": "project.invite",
+    "withdraw_invitation": "project.quotations_void",
     "contract": "money.contract",
     "purchase": "money.contract",
     "start": "project.start",

@@ -170,6 +170,17 @@ class Reason(Form):
     )
 
 
+class DecideWithdrawal(Form):
+    """Finance's decision on withdrawing an award or an invitation."""
+
+    confirmed = RadioField(
+        _l("是否撤回"), [require_choice()], choices=_build_yes_no_choices(_l("同意撤回"), _l("不同意撤回"))
+    )
+    reason = TextAreaField(
+        _l("不同意的理由"), [at_most(1000), reject_personal_numbers], description=_l("理由将公开。")
+    )
+
+
 class RepresentativeForm(Form):
     """A contractor's new representative and the reason for the change."""
 

@@ -21,6 +21,7 @@ MACHINE = Machine(
         step("approved", "import_contracted", "contracted", "officer finance", "X1"),
         step("approved", "import_executing", "executing", "officer finance", "X1"),
         step("funded", "procure", "procuring", "officer", "X3"),
+        step("procuring", "withdraw_invitation", "funded", "finance", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
         step("funded", "purchase", "contracted", "worker", "X3"),
         step("contracted", "start", "executing", "officer worker", "X5"),

@@ -25,6 +25,7 @@ from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.procurement.models import Withdrawal
 from micro_projects.execution.project import queries, refusals, void_votes
 from micro_projects.execution.project.description_queries import lacks_description
 from micro_projects.execution.project.models import Project
@@ -39,6 +40,7 @@ from micro_projects.web import context
 _REFUSALS = {
     "variation_open": refusals.VARIATION_OPEN,
     "termination_open": refusals.TERMINATION_OPEN,
+    "withdrawal_open": refusals.WITHDRAWAL_OPEN,
     "not_ratified": refusals.NOT_RATIFIED,
     "vote_void": refusals.VOTE_VOID,
     "vote_reversed": refusals.VOTE_REVERSED,
@@ -83,6 +85,9 @@ def select_obstacles(names: Iterable[str]) -> list[ColumnElement[Any]]:
             Variation.project_id == Project.id, Variation.state.in_(queries.OPEN_VARIATIONS)
         ),
         "termination_open": termination.where(Termination.closed_at.is_(None)),
+        "withdrawal_open": exists().where(
+            Withdrawal.project_id == Project.id, Withdrawal.state == "proposed"
+        ),
         "not_ratified": exists().where(
             Proposal.id == Project.proposal_id,
             Proposal.state == "not_ratified",

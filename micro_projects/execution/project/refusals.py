@@ -208,6 +208,7 @@ RESUMES_TOO_SOON = Refusal(
     422,
 )
 # Variations (X6)
+WITHDRAWAL_OPEN = Refusal("withdrawal_open", N_("撤回申请尚待财务确认。"), N_("请待财务作出决定后再办理。"))
 VARIATION_OPEN = Refusal(
     "variation_open", N_("已有一项变更正在办理。"), N_("请在该变更办结后再提出新的变更。")
 )

@@ -108,6 +108,7 @@ WAITS = {
     "claim_receipts": N_("更正票据，重新报销"),
     "open": N_("开启报价"),
     "award": N_("确定中选单位"),
+    "decide_withdrawal": N_("决定是否撤回"),
     "contract": N_("签订合同"),
     "start": N_("开始实施"),
     "deliver": N_("完成节点“%(title)s”"),

@@ -13,6 +13,7 @@ from micro_projects.kernel.refusal import N_, require
 OBSTACLES = {
     "variation_open": refusals.VARIATION_OPEN.why,
     "termination_open": refusals.TERMINATION_OPEN.why,
+    "withdrawal_open": refusals.WITHDRAWAL_OPEN.why,
     "not_ratified": refusals.NOT_RATIFIED.why,
     "vote_void": refusals.VOTE_VOID.why,
     "vote_reversed": refusals.VOTE_REVERSED.why,
@@ -56,15 +57,20 @@ STEPS = {
         waits_for=("termination_open", *NO_MANDATE, "frozen"),
     ),
     "claim_receipts": StepRule("project.claim_receipts", "projects.claim_receipts"),
-    "open": StepRule("project.open_quotations", "projects.procurement", waits_for=NO_MANDATE),
-    "award": StepRule(
-        "project.award", "projects.award", waits_for=("variation_open", *NO_MANDATE, "stopped")
+    "open": StepRule(
+        "project.open_quotations", "projects.procurement", waits_for=("withdrawal_open", *NO_MANDATE)
     ),
+    "award": StepRule(
+        "project.award",
+        "projects.award",
+        waits_for=("variation_open", "withdrawal_open", *NO_MANDATE, "stopped"),
+    ),
+    "decide_withdrawal": StepRule("project.decide_withdrawal", "projects.decide_withdrawal", impartial=True),
     "contract": StepRule(
         "project.contract",
         "projects.contract",
         impartial=True,
-        waits_for=("termination_open", *NO_MANDATE, "objected", "frozen"),
+        waits_for=("termination_open", "withdrawal_open", *NO_MANDATE, "objected", "frozen"),
     ),
     "start": StepRule("project.start", "projects.start", waits_for=FALLEN_VOTE),
     "deliver": StepRule("project.deliver", "projects.deliver"),
