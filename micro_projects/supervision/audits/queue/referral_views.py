@@ -14,6 +14,7 @@ from micro_projects.supervision.audits.flags.audit_trail_queries import outermos
 from micro_projects.supervision.audits.flags.examination_actions import record_remark
 from micro_projects.supervision.audits.flags.forms import ExaminationForm
 from micro_projects.supervision.audits.flags.lead_views import CHANGED
+from micro_projects.supervision.audits.queue.queries import load_directory
 from micro_projects.supervision.audits.queue.referrals import refer_leads
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -42,9 +43,13 @@ def review_leads() -> ResponseReturnValue:
         record_remark(actor, place, flag, key, form.note.data, at, concludes=referral.is_about_auditor)
 
     def render(refused: Refused | None) -> str:
-        extra = format_refusal_lines(refused)
         return render_template(
-            "supervision/audits/flags/referred.html", waiting=waiting, chosen=chosen, form=form, extra=extra
+            "supervision/audits/flags/referred.html",
+            waiting=waiting,
+            chosen=chosen,
+            form=form,
+            records=load_directory([referral.lead for referral in waiting.values()]).records,
+            extra=format_refusal_lines(refused),
         )
 
     return handle_form(form, save_note, render, url_for("audits.review_leads"))
