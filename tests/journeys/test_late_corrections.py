@@ -75,6 +75,8 @@ def note_wrong_place(year):
         assert "添置四张长椅" not in page.text.partition("公示全文")[0]
         assert (place in page.text) == (kind != "D3")
         assert "3栋楼前" not in page.text.replace(place, "")
+    for path in (f"/sessions/{BATCH}-S02", f"/rounds/{BATCH}-R1/result", f"/library/{BENCHES}"):
+        assert "添置四张座椅" in reader.get(path).text, path
     for code in (BATCH, f"{BATCH}-D3"):
         assert year.staff["worker"].client.get(f"/corrections/{code}/note/1").status_code == 404
     assert reader.get(f"/projects/{BENCHES}/dossier.pdf").file.startswith(b"%PDF")

@@ -82,7 +82,7 @@ def list_published(code: str, *kinds: str) -> list[PublishedCorrection]:
 
 
 def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
-    """Return the corrections of what its batch's notices say about a proposal, other than its title."""
+    """Return the corrections of what its batch's notices say about a proposal, other than its own copied ones."""
     if not subject.is_corrected:
         return []
     return [
@@ -91,7 +91,7 @@ def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
             Correction.subject_id == subject.cycle_id, Correction.kind == "notice"
         )
         if any(
-            change.get("field_of") == subject.code and not change["field"].endswith("title")
+            change.get("field_of") == subject.code and not rules.is_copied(change)
             for change in published.facts.get("changes", ())
         )
     ]

@@ -54,6 +54,11 @@ def get_recorded_place(place: str) -> str:
     return place.partition(_RECORDED)[2][:-1] or place
 
 
+def is_copied(change: Mapping[str, Any]) -> bool:
+    """Return whether a change in a notice only carries over a proposal's title or the note on its place."""
+    return change["field"].endswith("title") or _RECORDED in f"{change['old_value']}{change['new_value']}"
+
+
 def read_new_values(changes: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     """Return each field's last value in published changes; amounts are in fen."""
     return {change["field"]: change.get("fen", change["new_value"]) for change in changes}

@@ -2,13 +2,26 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, func, select, sql
+from sqlalchemy import (
+    CheckConstraint,
+    ForeignKey,
+    Index,
+    ScalarSelect,
+    SQLColumnExpression,
+    UniqueConstraint,
+    exists,
+    false,
+    func,
+    select,
+    sql,
+)
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import redacted_columns
@@ -329,3 +342,14 @@ add_check_trigger(
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise  # noqa: E402, F401
 from micro_projects.proposals.locations.models import ProposalPoint  # noqa: E402, F401
 from micro_projects.proposals.similar.models import SimilarTerm  # noqa: E402, F401
+
+
+def select_corrected_title(
+    proposal_id: SQLColumnExpression[int | None], code: SQLColumnExpression[str]
+) -> ScalarSelect[str]:
+    """Select a proposal's title if it was corrected, for the lists that froze the old one."""
+    is_corrected = exists().where(Correction.code == code, Correction.kind == "title", Correction.accepted)
+    query = select(Proposal.__table__.c.title).where(
+        Proposal.__table__.c.id == proposal_id, is_corrected.correlate_except(Correction)
+    )
+    return query.correlate_except(Proposal.__table__).scalar_subquery()

@@ -11,6 +11,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.masks import queries as mask_queries
+from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -71,6 +72,13 @@ def reindex(project_id: int, now: datetime) -> None:
     if past := db.session.get(PastProject, project_id):
         db.session.execute(delete(PastTerm).filter_by(project_id=project_id))
         _index_text(project_id, past.kind, past.title, past.wish)
+
+
+def retitle_entry(project_id: int, now: datetime) -> None:
+    """Give a library entry its project's corrected title, unless its own is hidden."""
+    if (past := db.session.get(PastProject, project_id)) and past.title != HIDDEN:
+        past.title = queries.source(project_id).project.title
+        reindex(project_id, now)
 
 
 def _index_text(project_id: int, project_kind: str, title: str, wish: str) -> None:

@@ -43,6 +43,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 BINDINGS = (
     disclosure_hookspecs.mask_changed.bind("project", actions.reindex),
+    disclosure_hookspecs.title_corrected.bind("project", actions.retitle_entry),
     proposal_hookspecs.render_price_guidance.bind(price_guidance),
     next_step_hookspecs.list_next_steps.bind("library", list_steps),
     disclosure_hookspecs.entry_disclosed.bind("project", disclosed),

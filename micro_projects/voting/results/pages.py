@@ -171,7 +171,7 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
             Row(
                 rank=rank,
                 code=line.project.code,
-                title=line.project.title,
+                title=line.project.corrected_title or line.project.title,
                 url=_build_proposal_url(line),
                 score=explanation_json.figure(line.tally.score) if line.tally else 0,
                 cost=money_type(cost),

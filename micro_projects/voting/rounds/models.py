@@ -12,13 +12,14 @@ from sqlalchemy import (
     func,
     select,
 )
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal.models import select_corrected_title
 from micro_projects.voting.codes import models as code_models  # noqa: F401
 from micro_projects.voting.exclusive_groups import models as exclusive_group_models  # noqa: F401
 from micro_projects.voting.paper import models as paper_models  # noqa: F401
@@ -146,7 +147,7 @@ class RoundProject(Base):
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"))
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
     """None in an imported round."""
-    code: Mapped[str]
+    code: Mapped[str] = mapped_column()
     title: Mapped[str]
     text_hash: Mapped[bytes | None]
     """Hash of the proposal text voted on; identical in D2, D3 and the approval (invariant 3)."""
@@ -157,6 +158,7 @@ class RoundProject(Base):
     withdrawn: Mapped[bool]
     official: Mapped[str]
     """An imported file's official flag for it: ``1`` for a winner."""
+    corrected_title: Mapped[str | None] = column_property(select_corrected_title(proposal_id, code))
 
 
 class RoundVoter(Base):

@@ -31,7 +31,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.reports.dossier.printing import correct_minutes
+from micro_projects.voting.ballots import queries as ballot_queries
+from micro_projects.voting.rounds.models import Round
 from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
 from support.drawings import read_cycle, read_cycle_links
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -442,3 +445,20 @@ def test_hidden_proposal_is_described_by_two_people_before_money_is_spent(batch,
     assert proposal.version == 1
     forms.sign_in("officer").submit(f"/projects/{code}/procure")
     forms.assert_sound(tmp_path)
+
+
+def test_residents_ballot_shows_the_noted_place_and_takes_no_further_note(inside, clock, founded):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified", simplified_resolve_by="residents"))
+    forms = CorrectionForms(batch)
+    proposal = batch.review()
+    batch.close_window()
+    forms.correct("worker1", proposal.code, "location", {"location": "北门凉亭"})
+    forms.confirm("officer", proposal.code)
+    advance(batch, proposal)
+    batch.clear_notice(proposal, "D2")
+    batch.pass_days(1)
+    (line,) = ballot_queries.lines(db.session.scalars(select(Round.id)).one())
+    assert line.location == f"北门凉亭（原记录：{TEA.location}）"
+    refused = forms.sign_in("worker1").client.get(f"/corrections/{proposal.code}/note/1")
+    assert read_refusal(refused.text) == "note_on_ballot"

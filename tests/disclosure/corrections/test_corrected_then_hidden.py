@@ -89,7 +89,8 @@ def test_redacting_a_proposal_spares_the_former_title_of_another_in_the_same_not
     forms.sign_in("district").submit(f"/redactions/{db.session.scalar(select(Redaction.code))}", "/confirm")
     assert TEA.title in forms.read(history).text
     notice = forms.read(f"/notices/{latest_notice(kept, 'D3').code}").text
-    assert TEA.title in notice
+    assert TEA.title in forms.read(f"/corrections/{latest_notice(kept, 'D3').code}").text
+    assert "长者茶画会" in notice
     assert "王某" not in notice
     forms.assert_sound(tmp_path)
 

@@ -17,6 +17,7 @@ from micro_projects.deliberation.council.sessions import outcomes, queries, stor
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.corrections.links import describe_history
+from micro_projects.disclosure.corrections.queries import list_notes
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -166,6 +167,7 @@ def _build_minutes(code: str) -> Document:
         *late,
     ]
     if session.subject.is_corrected:
+        pieces += [documents.facts([(_("补充说明"), text)]) for text, _published in list_notes(code)]
         pieces.append(documents.prose(describe_history(code)))
     if signers:
         rows = [

@@ -32,6 +32,7 @@ from micro_projects.disclosure.departures.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
+from micro_projects.proposals.proposal.models import select_corrected_title
 
 __all__ = [
     "Challenge",
@@ -149,7 +150,7 @@ class AgendaItem(HasState, Base):
     """What the motion is for: a kind of the hook `list_due_motions`, or ``free``."""
     subject_kind: Mapped[str | None]
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
-    subject_code: Mapped[str]
+    subject_code: Mapped[str] = mapped_column()
     url: Mapped[str]
     """Permanent URL of the item's subject and papers."""
     title: Mapped[str]
@@ -163,6 +164,7 @@ class AgendaItem(HasState, Base):
     """Whether a member objected to taking the item together with others."""
     taken_with: Mapped[int | None]
     """The number of the item whose vote also covers this one."""
+    corrected_title: Mapped[str | None] = column_property(select_corrected_title(subject_id, subject_code))
 
 
 class Attendance(Base):

@@ -68,6 +68,8 @@ class Outcome(NamedTuple):
         """What the item is about, without its code."""
         if self.item.purpose in _TITLES:
             return str(_(_TITLES[self.item.purpose]))
+        if self.question and self.item.corrected_title:
+            return self.item.corrected_title
         subject = _format_fact(self.item.title_facts, "title" if self.question else "topic")
         return subject or stored_messages.format_stored_message(self.item.title, self.item.title_facts)
 
