@@ -24,7 +24,6 @@
 #outline(title: none, target: heading.where(level: 2), indent: 0pt)
 #heading(level: 2, outlined: false)[缺少的材料]
 #if d.gaps.len() == 0 [按项目目前的进度，未发现系统内的材料有缺项。纸质原件请另行核对。] else { facts(d.gaps) }
-#pagebreak()
 
 #for (number, chapter) in d.chapters.enumerate(start: 1) {
   chapter-heading(number, chapter.title)
@@ -32,8 +31,12 @@
   facts(chapter.lines)
   fact-sheets(chapter.sheets)
   for record in chapter.records {
-    heading(level: 3, bookmarked: false, record.title)
-    block(sticky: true, text(size: tight, fill: soft, record.at("at") + " · 公开日志第 " + str(record.index) + " 条"))
+    block(sticky: true, above: 1.2em, grid(
+      columns: (1fr, auto),
+      align: bottom,
+      heading(level: 3, bookmarked: false, record.title),
+      text(size: tight, fill: soft, record.at("at") + " · 公开日志第 " + str(record.index) + " 条"),
+    ))
     for value in record.texts { block(words(value)) }
     if record.block != none { facts-block(record.block, depth: 3) }
   }

@@ -80,5 +80,5 @@ def test_repeated_ballot_names_the_earlier_defeat_in_one_query(year):
     with record_statements() as statements:
         backgrounds = describe_backgrounds([winner, loser, last])
     assert len(statements) == 1
-    assert defeat in backgrounds[loser]
-    assert defeat not in backgrounds[winner]
+    assert backgrounds[loser] == ["提案所列地点：三栋楼下", defeat]
+    assert backgrounds[winner] == ["提案所列地点：三栋楼下"]  # its rivals have the same content

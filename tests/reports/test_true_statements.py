@@ -47,6 +47,8 @@ def test_dossier_and_notices_say_only_what_was_entered(app, clock):
     assert "本轮预留" in result
     assert "预算" not in result
     year.wait_until(year.post(f"{BATCH}-D3"))
+    assert "提案所列地点：3栋楼前" in year.staff["officer"].get(f"/bulk/{BATCH}/approval").text
+    assert "3栋楼前" in year.staff["officer"].get(f"/proposals/{BENCHES}/decision").text
     year.submit("officer", f"/bulk/{BATCH}/approval")
     year.wait(minutes=1)
     year.deliver()
@@ -66,7 +68,7 @@ def test_dossier_and_notices_say_only_what_was_entered(app, clock):
     assert "提案人郑" in steps
     assert "居民正在评价" in steps
     assert "评价正在办理" in steps
-    assert "版本1" not in steps
+    assert "版本1" not in read_dossier(BENCHES)
     tea = read_dossier(TEA)
     assert "社区自己的场地" in tea
     assert "不涉及场地" not in tea

@@ -6,7 +6,20 @@ from collections.abc import Collection
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import Integer, Nullable, Row, Select, Subquery, and_, cast, null, or_, select, union_all
+from sqlalchemy import (
+    Integer,
+    Nullable,
+    Row,
+    Select,
+    Subquery,
+    and_,
+    cast,
+    exists,
+    null,
+    or_,
+    select,
+    union_all,
+)
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
@@ -62,10 +75,15 @@ def _describe_defeat(row: Row[*tuple[Any, ...]]) -> str:
 def _select_backgrounds(codes: Collection[str]) -> Select[*tuple[Any, ...]]:
     """Build the query with a row for each proposal, term of its author and defeat of its title or content."""
     defeats = _select_defeats(codes)
-    is_same = or_(
-        defeats.c.proposal_id == Proposal.id,
+    has_same_text = or_(
         and_(defeats.c.title == ProposalVersion.title, defeats.c.title.not_in(PLACEHOLDERS)),
         and_(defeats.c.wish == ProposalVersion.wish, defeats.c.wish.not_in([*PLACEHOLDERS, ""])),
+    )
+    was_rival = exists().where(
+        RoundProject.round_id == defeats.c.round_id, RoundProject.proposal_id == Proposal.id
+    )
+    is_same = (defeats.c.proposal_id == Proposal.id) | (
+        has_same_text & ~was_rival.correlate_except(RoundProject)
     )
     is_earlier = (Proposal.state != "approved") | (defeats.c.defeated_at <= Proposal.state_since)
     is_seat = RoleHolding.role.in_(("council_member", "moderator")) & (
@@ -102,6 +120,7 @@ def _select_defeats(codes: Collection[str]) -> Subquery:
     in_council = (
         losers.add_columns(CouncilSession.opened_at.label("defeated_at"), Motion.id.label("motion_id"))
         .add_columns(cast(null(), Integer).label("votes"), (Motion.state == "voided").label("is_void"))
+        .add_columns(cast(null(), Integer).label("round_id"))
         .join(AgendaItem, AgendaItem.subject_id == loser.id)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
         .join(Motion, Motion.item_id == AgendaItem.id)
@@ -109,7 +128,9 @@ def _select_defeats(codes: Collection[str]) -> Subquery:
         .where(Motion.kind == "main", Motion.reduced_to.is_(None), Motion.ayes < Motion.needed)
     )
     by_residents = (
-        losers.add_columns(Round.opens_at, cast(null(), Integer), Tally.votes, Round.state == "void")
+        losers.add_columns(
+            Round.opens_at, cast(null(), Integer), Tally.votes, Round.state == "void", Round.id
+        )
         .join(RoundProject, RoundProject.proposal_id == loser.id)
         .join(Round, Round.id == RoundProject.round_id)
         .join(Tally, Tally.project_id == RoundProject.id)
