@@ -138,7 +138,8 @@ class Visitor:
         """Submit a form of `page` with `fields`, confirm any publication preview and return the resulting page."""
         names = frozenset(fields) | frozenset(files or ())
         form = page.form(action, names)
-        values = {**form.values, **fields}
+        reason = {"lead_reason": "已向经办人核实。"} if "lead_reason" in form.offered else {}  # zh only
+        values = {**form.values, **reason, **fields}
         response = self.client.request(
             form.method,
             form.action,
