@@ -65,7 +65,7 @@ class ObjectionForm(Form):
 
 
 class AssistedObjectionForm(ObjectionForm):
-    """The form a worker uses to enter an objection made in person or by letter."""
+    """The form a worker uses to enter an objection made in person, by phone or by letter."""
 
     resident = HiddenField()
     shielded = BooleanField(
@@ -78,7 +78,11 @@ class AssistedObjectionForm(ObjectionForm):
     channel = RadioField(
         _l("提出方式"),
         [require_choice()],
-        choices=[SelectChoice("counter", _l("当面提出")), SelectChoice("letter", _l("写信提出"))],
+        choices=[
+            SelectChoice("counter", _l("当面提出")),
+            SelectChoice("phone", _l("电话提出")),
+            SelectChoice("letter", _l("写信提出")),
+        ],
     )
     box_on = DateField(
         _l("交信日期"),

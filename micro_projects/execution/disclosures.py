@@ -85,6 +85,12 @@ KINDS = (
         "objection.decide",
     ),
     DisclosureKind(
+        "project.suspension_decided",
+        N_("暂停承接的核实和复核"),
+        N_("决定不予暂停，或复核后解除、维持暂停承接时，公开理由。"),
+        "project.review_suspension",
+    ),
+    DisclosureKind(
         "project.speaker_changed",
         N_("更换经办人"),
         N_("更换经办人经街道专员提出、财务确认后，公开单位名称、更换理由和查出的关联关系。"),

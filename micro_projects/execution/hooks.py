@@ -29,6 +29,7 @@ from micro_projects.execution.activities.next_steps import list_steps as list_ac
 from micro_projects.execution.activities.participation_actions import erase_participation
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors import suspension_actions
+from micro_projects.execution.contractors.next_steps import list_steps as list_suspension_steps
 from micro_projects.execution.contractors.tasks import list_tasks
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts import variation_actions
@@ -334,6 +335,7 @@ BINDINGS = (
     next_step_hookspecs.list_next_steps.bind("projects", list_steps),
     next_step_hookspecs.list_next_steps.bind("activities", list_activity_steps),
     next_step_hookspecs.list_next_steps.bind("imported", list_opening_steps),
+    next_step_hookspecs.list_next_steps.bind("suspensions", list_suspension_steps),
     next_step_hookspecs.list_next_steps.bind("providers", list_provider_steps),
     inbox_hookspecs.describe_subjects.bind("import", describe_subjects),
     audit_trail_hookspecs.find_interested_people.bind("import", find_interested_people),

@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
+
+from sqlalchemy import select
 
 from builders.project_pages import ProjectPages
 from builders.projects import Works
 from builders.visitors import Visits
-from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contractors.hearing_actions import decide_hearing
+from micro_projects.execution.contractors.models import Contractor, Hearing
 from micro_projects.execution.project import queries
+from micro_projects.extensions import db
+from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
 
 
@@ -50,3 +56,12 @@ def _start_third_party_repair(works: Works, yuan: int) -> None:
     finish_project(works)
     leave_defect_unrepaired(works)
     assign_repair(ProjectPages(works), 2, yuan)
+    suspend_heard(works)
+
+
+def suspend_heard(works: Works) -> None:
+    """Have the officer suspend whoever is being heard, as if its time to answer had passed."""
+    with begin_write() as now:
+        for hearing in db.session.scalars(select(Hearing).filter_by(decided_at=None)).all():
+            hearing.opened_at -= timedelta(days=30)
+            decide_hearing(works.as_("officer"), hearing, "经查属实。", now, suspend=True)

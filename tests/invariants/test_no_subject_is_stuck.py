@@ -248,7 +248,11 @@ ACTS: dict[str, dict[str, str]] = {
         "thaw": "funds.confirm_freeze",
         "keep": "funds.confirm_freeze",
     },
-    "suspension": {"impose": "project.impose_suspension", "void": BY_OBJECTION},
+    "suspension": {
+        "impose": "project.impose_suspension",
+        "void": BY_OBJECTION,
+        "lift": "project.review_suspension",
+    },
     "matter": {
         "dispatch": "matter.report evaluation.close",
         "answer": "matter.answer",

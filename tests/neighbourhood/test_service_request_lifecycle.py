@@ -11,7 +11,7 @@ from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.contractors.models import Suspension
+from micro_projects.execution.contractors.models import Hearing, Suspension
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.warranty import actions
 from micro_projects.extensions import db
@@ -116,7 +116,8 @@ def test_overdue_request_escalates_one_level_per_scheduler_run(in_use: ServiceRe
     assert service_request.due_at > in_use.now
     assert history_actions(service_request) == ["report", "overdue"]
     assert execution_hookspecs.count_contractor_defects(service_request.firm_id) == (1, 0, 1)
-    assert db.session.scalars(db.select(Suspension.ground)).all() == ["defect"]  # on notice first
+    assert db.session.scalars(db.select(Suspension.ground)).all() == []
+    assert db.session.scalars(db.select(Hearing.ground)).all() == ["defect"]
     for office in ("officer", "district", "district"):
         in_use.pass_days(40)
         assert in_use.read(service_request).office == office

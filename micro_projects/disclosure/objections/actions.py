@@ -109,6 +109,7 @@ def enter_objection(
     now: datetime,
     *,
     person_id: int | None = None,
+    by_phone: bool = False,
 ) -> Objection:
     """Record and return an objection made at the service counter, or by a letter put in the box on `box_on`.
 
@@ -137,7 +138,7 @@ def enter_objection(
         entry is not None and entry.place_id == notice.place_id, False, said.affected
     )
     public_name = people_queries.names([person_id])[person_id]
-    channel = "letter" if box_on else "counter"
+    channel = "letter" if box_on else "phone" if by_phone else "counter"
     return _create_objection(
         by, notice, said, person_id, public_name, channel, legal_standing, received_at, now
     )

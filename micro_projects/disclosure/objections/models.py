@@ -76,7 +76,7 @@ class Objection(HasState, Base):
         ),
         CheckConstraint("level BETWEEN 0 AND 2", name="level"),
         CheckConstraint("office IN ('officer','district','panel')", name="office"),
-        CheckConstraint("channel IN ('web','counter','letter')", name="channel"),
+        CheckConstraint("channel IN ('web','counter','letter','phone')", name="channel"),
         CheckConstraint("standing IN ('roll','affected','supplier')", name="standing"),
         CheckConstraint("received_at <= entered_at", name="received"),
     )

@@ -58,7 +58,7 @@ OUTCOMES = {
 OFFICES = {"officer": N_("街道"), "district": N_("区"), "panel": N_("议事会抽签小组")}
 ROLES = {"officer": "officer", "district": "district", "panel": "council_member"}
 """The role required to decide for each authority."""
-CHANNELS = {"web": N_("网上"), "counter": N_("窗口"), "letter": N_("信件")}
+CHANNELS = {"web": N_("网上"), "counter": N_("窗口"), "letter": N_("信件"), "phone": N_("电话")}
 
 CONSEQUENCES = {
     "C1": ("fact",),

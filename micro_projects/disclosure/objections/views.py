@@ -78,7 +78,7 @@ def object_post(code: str) -> ResponseReturnValue:
 @bp.get("/notices/<code>/enter")
 @allow("objection.enter")
 def enter_form(code: str) -> ResponseReturnValue:
-    """Show the worker's form for an objection made at the service counter or by letter."""
+    """Show the worker's form for an objection made in person, by phone or by letter."""
     resident = helped(request.args.get("resident"))
     form = AssistedObjectionForm(
         resident=resident.entry.code if resident else "", channel="counter" if resident else None
@@ -98,7 +98,7 @@ def enter_post(code: str) -> ResponseReturnValue:
         valid = False
     today = now().astimezone(ZONE).date()
     if valid and form.channel.data != "letter" and form.box_on.data not in (None, today):
-        form.box_on.errors = [_("如填写交信日期，请在上方选择“写信提出”；如为当面提出，请清空日期。")]
+        form.box_on.errors = [_("如填写交信日期，请在上方选择“写信提出”；否则请清空日期。")]
         valid = False
     if not valid:
         return _render_objection_form(notice, form), 422
@@ -116,7 +116,15 @@ def enter_post(code: str) -> ResponseReturnValue:
         """
         require(resident or name, rules.FORM_INCOMPLETE)
         return actions.enter_objection(
-            get_actor(), notice, content, name, phone, box_on, at, person_id=person
+            get_actor(),
+            notice,
+            content,
+            name,
+            phone,
+            box_on,
+            at,
+            person_id=person,
+            by_phone=form.channel.data == "phone",
         )
 
     return handle_form(

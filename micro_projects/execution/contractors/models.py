@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, case, false, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -90,6 +90,30 @@ class Suspension(HasState, Base):
             else_=redacted_columns.redact_column(text, "project", project_id, "notice.E7", "said"),
         )
     )
+    awaits_review: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether an earlier release's scheduler started it and nobody has reviewed it. Until then it is not imposed."""
+    review: Mapped[str] = mapped_column(default="", server_default="")
+    """The district's public reason for lifting or keeping it."""
+    review_told: Mapped[str] = column_property(
+        redacted_columns.redact_column(review, "project", project_id, "project.suspension_decided", "said")
+    )
+
+
+class Hearing(Base):
+    """A contractor's chance to answer before an officer decides on its suspension. It is not public."""
+
+    __tablename__ = "suspension_hearing"
+    __table_args__ = (UniqueConstraint("project_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    number: Mapped[int]
+    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
+    ground: Mapped[str]
+    """A key of `rules.GROUNDS`."""
+    opened_at: Mapped[datetime]
+    answer: Mapped[str] = mapped_column(default="")
+    decided_at: Mapped[datetime | None]
 
 
 class RepresentativeChange(Base):
@@ -128,15 +152,16 @@ class RepresentativeChange(Base):
 
 
 enforce_transitions("suspension", SUSPENSION)
-for table in ("contractor", "firm_mark", "suspension", "speaker_change"):
+for table in ("contractor", "firm_mark", "suspension", "suspension_hearing", "speaker_change"):
     never_deleted(table)
 add_check_trigger(
     "suspension_fixed",
     "suspension",
     when="UPDATE",
     sqlite_if=(
-        "OLD.state <> 'noticed' OR NEW.contractor_id <> OLD.contractor_id OR NEW.project_id <> OLD.project_id "
-        "OR NEW.ground <> OLD.ground OR NEW.text <> OLD.text"
+        "OLD.state = 'void' OR NEW.contractor_id <> OLD.contractor_id OR NEW.project_id <> OLD.project_id "
+        "OR NEW.ground <> OLD.ground OR NEW.text <> OLD.text OR (OLD.state = 'imposed' AND (NEW.begins_at IS NULL "
+        "OR NEW.begins_at <> OLD.begins_at OR NEW.ends_at <> OLD.ends_at OR NEW.notice_id <> OLD.notice_id))"
     ),
 )
 # Invariant 2: a suspension cannot be imposed before its notice has taken effect.

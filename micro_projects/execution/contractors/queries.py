@@ -101,6 +101,7 @@ def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:
         .where(
             Suspension.project_id == project_id,
             Suspension.state == "noticed",
+            ~Suspension.awaits_review,
             NoticeSubject.released_at.is_not(None),
         )
     )

@@ -8,7 +8,7 @@ from unicodedata import normalize
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.payee_codes import LOCAL_PREFIX as LOCAL_PREFIX
 from micro_projects.kernel.payee_codes import STAFF_PREFIX as STAFF_PREFIX
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, Refusal
 
 _CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 """Characters of a unified social credit code (GB 32100-2015): digits and capitals except I, O, S, V, Z."""
@@ -127,5 +127,15 @@ GROUNDS = {
 }
 """Grounds for suspending a contractor for the cycle rules' `suspension_months`.
 
-Suspension is automatic, once per ground and project, unless an objection voids the notice.
+A person decides each one, at most once per ground and project.
 """
+HEARING_DAYS = 5
+"""The working days that a contractor has to answer before its suspension can be decided."""
+NO_SUSPENSION = Refusal(
+    "no_suspension", N_("未找到该暂停承接事项。"), N_("请从“待办”或承接单位的页面进入。"), 404
+)
+STILL_HEARING = Refusal(
+    "suspension_still_hearing",
+    N_("该单位可在%(until)s前说明情况，此前不得决定暂停承接。"),
+    N_("请在期限届满后再作决定；如不予暂停，现在即可提交。"),
+)

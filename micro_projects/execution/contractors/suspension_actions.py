@@ -1,29 +1,34 @@
-"""Commands to suspend a contractor from quoting (X3), after a public notice (E7) open to objection."""
+"""Commands to suspend a contractor from quoting (X3) after a public notice (E7), and to lift a suspension."""
 
 from __future__ import annotations
 
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.community.audit_trail.actions import apply_transition, write_audit_entry
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.places.queries import due_after
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor, Suspension
-from micro_projects.execution.contractors.rules import GROUNDS
-from micro_projects.execution.project import queries, rules
+from micro_projects.execution.contractors.rules import GROUNDS, HEARING_DAYS, STILL_HEARING
+from micro_projects.execution.procurement.conflict_queries import require_untied
+from micro_projects.execution.project import queries, refusals, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import as_corrected, disclose, post
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 NOTICED = N_(
     "%(firm)s在项目%(code)s“%(title)s”中：%(ground)s。按规则将暂停承接项目%(months)d个月；"
@@ -31,6 +36,8 @@ NOTICED = N_(
 )
 IMPOSED = N_("%(firm)s暂停承接项目，到%(until)s为止，到期自动恢复。原因：%(ground)s。")
 VOID = N_("对%(firm)s暂停承接公示的异议成立，不暂停这家单位。")
+_LIFTED = N_("经区里复核，解除对%(firm)s的暂停承接（公示%(notice)s）。")
+_KEPT = N_("经区里复核，维持对%(firm)s的暂停承接（公示%(notice)s）。")
 
 
 def suspend(
@@ -42,21 +49,21 @@ def suspend(
     *,
     told: str = "",
     known_at: datetime | None = None,
+    contractor_id: int | None = None,
 ) -> Suspension | None:
-    """Post the public notice (E7) to suspend the project's contractor from quoting; `ground` is a key of
-    `rules.GROUNDS`, such as `defect`.
+    """Post the public notice (E7) to suspend a contractor, by default the project's latest, from quoting; `ground`
+    is a key of `rules.GROUNDS`, such as `defect`.
 
-    Returns the pending suspension, or None if there is no contract or this ground already led to one. Call it in
-    the transaction that establishes the ground. `told` replaces `text` in the notice when that was published
-    earlier and may have been redacted. `known_at` is when a continuing fact was first reported; a contractor
-    cleared since then is not put on notice again.
+    Returns the pending suspension, or None if there is no contract or this ground already led to one. Call it
+    when a person decides, after the contractor could answer. `told` replaces `text` in the notice when that was
+    published earlier and may have been redacted. `known_at` is when a continuing fact was first reported; a
+    contractor cleared since then is not put on notice again.
     """
-    contract = queries.newest_contract(project.id)
-    if contract is None or contractor_queries.suspension(
-        project.id, contract.contractor_id, ground, known_at
-    ):
+    if contractor_id is None and (contract := queries.newest_contract(project.id)):
+        contractor_id = contract.contractor_id
+    if contractor_id is None or contractor_queries.suspension(project.id, contractor_id, ground, known_at):
         return None
-    contractor = db.session.get_one(Contractor, contract.contractor_id)
+    contractor = db.session.get_one(Contractor, contractor_id)
     suspension = Suspension(
         contractor_id=contractor.id,
         project_id=project.id,
@@ -89,7 +96,7 @@ def _post_suspension_notice(
         firm=name_in_summary(contractor),
         code=project.code,
         title=project.title,
-        ground=GROUNDS[suspension.ground],
+        ground=build_message(GROUNDS[suspension.ground]),
         months=months,
     )
     facts = {**_build_log_facts(contractor, suspension), "months": months, "text": mark_user_text(text)}
@@ -118,7 +125,7 @@ def impose_after_notice(project: Project, by: Actor, now: datetime) -> None:
             IMPOSED,
             firm=name_in_summary(contractor),
             until=suspension.ends_at,
-            ground=GROUNDS[suspension.ground],
+            ground=build_message(GROUNDS[suspension.ground]),
         )
         disclose(
             project,
@@ -149,6 +156,44 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     disclose(project, "suspension_void", build_message(VOID, firm=name_in_summary(contractor)), now, facts)
 
 
+def review_suspension(by: Actor, suspension: Suspension, reason: str, now: datetime, *, keep: bool) -> None:
+    """Lift a suspension with a public reason, or `keep` one that an earlier release's scheduler started."""
+    project = queries.by_id(suspension.project_id)
+    permit(by, "project.review_suspension", project.place_id, project.path)
+    require_untied(by.id, suspension.contractor_id, now)
+    require(reason.strip(), refusals.REASON_NEEDED)
+    require(suspension.awaits_review if keep else SUSPENSION.can(suspension.state, "lift"), WRONG_STATE)
+    notice = db.session.get_one(Notice, suspension.notice_id)
+    if keep:
+        require(suspension.state != "void", WRONG_STATE)
+        require_time_to_answer(notice.posted_at, now)
+    suspension.awaits_review = False
+    suspension.review = reason
+    if keep:
+        write_audit_entry(by, "project.review_suspension", project.ref, now, notice=notice.code)
+    else:
+        _transition_suspension(suspension, "lift", by, now)
+        shut_gates([notice], [project.id])
+    contractor = db.session.get_one(Contractor, suspension.contractor_id)
+    message = build_message(_KEPT if keep else _LIFTED, firm=name_in_summary(contractor), notice=notice.code)
+    announce_decision(project, contractor, message, reason, now)
+    impose_after_notice(project, CLOCK_ACTOR, now)  # a kept one whose notice has ended meanwhile
+
+
+def require_time_to_answer(since: datetime, now: datetime) -> None:
+    """Raise `Refused` while a contractor that was told of a ground at `since` may still answer."""
+    until = due_after(since, HEARING_DAYS)
+    require(now >= until, STILL_HEARING, until=until)
+
+
+def announce_decision(
+    project: Project, contractor: Contractor, message: Sentence, reason: str, now: datetime
+) -> None:
+    """Publish a decision on a suspension that needs no notice, with its reason, and tell the contractor."""
+    disclose(project, "suspension_decided", message, now, {"reason": mark_user_text(reason)})
+    send_notification([contractor.person_id], message, f"/contractors/{contractor.credit_code}", now)
+
+
 def _transition_suspension(suspension: Suspension, act: str, by: Actor, now: datetime) -> None:
-    """Apply the state transition `act` (`impose` or `void`) to a contractor's suspension from quoting."""
+    """Apply the state transition `act` (`impose`, `void` or `lift`) to a contractor's suspension from quoting."""
     apply_transition(suspension, SUSPENSION, act, by=by, at=now, contractor=suspension.contractor_id)

@@ -17,7 +17,7 @@ from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.execution.purchases import seller_queries
 from micro_projects.kernel import text
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -91,6 +91,7 @@ def contractor(credit_code: str) -> ResponseReturnValue:
         defects=performance_records.defects(company.id),
         suspensions=queries.suspensions(company.id),
         exceptions=execution_hookspecs.render_contractor_exceptions(company.id),
+        may_review=lambda project: may(by, "project.review_suspension", project.place_id, project.path),
         kinds=rules.KINDS,
         grounds=rules.GROUNDS,
         rows=page.rows,

@@ -12,7 +12,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.execution.contractors.suspension_actions import suspend
+from micro_projects.execution.contractors.hearing_actions import open_hearing
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.milestones import evidence_actions
@@ -165,7 +165,7 @@ def inspect(
 ) -> None:
     """Record a supervisor's inspection: pass the milestone on for verification or return it with a reason.
 
-    If it is returned as `untrue` (false evidence), the contractor is also put up for suspension (E7).
+    If it is returned as `untrue` (false evidence), the contractor is also heard about a suspension.
     """
     permit(by, "project.inspect", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
@@ -221,7 +221,7 @@ def verify(
     """Record a community worker's verification: mark the milestone verified or return it with a reason.
 
     An officer may verify what staff entered from paper. Neither may have submitted or inspected it. Returning it
-    as `untrue` also puts the contractor up for suspension (E7).
+    as `untrue` also opens a hearing on suspending the contractor.
     """
     permit(by, "project.verify", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
@@ -305,7 +305,7 @@ def _return_for_rework(
 ) -> None:
     """Send a milestone back to the contractor for rework, with the days that the check took, and publish why.
 
-    If `untrue` (the evidence was false), the contractor is also put up for suspension from quoting.
+    If `untrue` (the evidence was false), the contractor is also heard about a suspension.
     """
     apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
     waited = now.astimezone(ZONE).date() - (milestone.completed_at or now).astimezone(ZONE).date()
@@ -328,7 +328,7 @@ def _return_for_rework(
     facts = {"milestone": milestone.number, **({"due_at": due.isoformat()} if waited else {})}
     disclose(project, "milestone_returned", message, now, facts)
     if untrue:
-        suspend(by, project, "false_evidence", reason, now)
+        open_hearing(by, project, "false_evidence", now)
 
 
 def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:

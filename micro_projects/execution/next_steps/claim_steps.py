@@ -143,17 +143,7 @@ def _list_repair_claims(finder: PeopleFinder, project: OpenProject) -> Iterator[
     """Yield what repairing companies may still request after a first request. It lapses if they do not."""
     unclaimed = {task.ref_id for task in project.tasks if task.what == "mend"}
     page = project.build_link("projects.request_payment")
-    roles = frozenset({"repairer"})
     for order_id, person_id, amount in finder.scope.load_once(_load_repairs)[project.row.id]:
         if amount and order_id not in unclaimed:
-            people = finder.find_holders(project, frozenset({"contractor"})) & {person_id}
-            yield NextStep(
-                name="payment.request",
-                record=project.record,
-                what=CLAIM,
-                page=page,
-                facts={"amount": amount},
-                roles=roles,
-                people=people,
-                optional=True,
-            )
+            step = NextStep("payment.request", project.record, CLAIM, page, {"amount": amount}, optional=True)
+            yield finder.assign_repairer(step, project, order_id, person_id)

@@ -34,6 +34,7 @@ from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project import interest_queries, queries
 from micro_projects.execution.project.step_rules import STEPS, list_checked_people
 from micro_projects.execution.project.task_actions import OF_PAYMENTS
+from micro_projects.execution.providers.queries import select_paper_provider_ids
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
@@ -61,6 +62,10 @@ class PeopleFinder:
             Contractor.kind.not_in(PAYEE_KINDS), Contractor.person_id.not_in(suspended)
         )
         return {row.person_id: row.on_paper for row in db.session.execute(query)}
+
+    @cached_property
+    def _paper_providers(self) -> set[int]:
+        return set(db.session.scalars(select_paper_provider_ids()))
 
     @cached_property
     def _barred_signers(self) -> dict[int, datetime | None]:
@@ -173,6 +178,18 @@ class PeopleFinder:
             roles=roles,
             remedy=Remedy(REACH_PROVIDER, page, OFFICER, self.find_holders(project, OFFICER)),
         )
+
+    def assign_repairer(
+        self, step: NextStep, project: OpenProject, order_id: int | None, person_id: int
+    ) -> NextStep:
+        """Give a claim to the repairing company or the workers who enter its papers. Unclaimed, the order lapses."""
+        roles = frozenset({"repairer"})
+        people = self.find_holders(project, frozenset({"contractor"})) & {person_id}
+        if person_id in self._paper_providers:
+            step = replace(step, page=project.build_link("projects.request_payment", repair=order_id))
+            roles |= WORKER
+            people |= self.find_holders(project, WORKER)
+        return replace(step, roles=roles, people=people, optional=step.optional or not people)
 
     def has_wrong_buyer(self, project: OpenProject, task: TaskRow) -> bool:
         """Return whether an invoice of the task's payment is made out to somebody else than the paying body."""

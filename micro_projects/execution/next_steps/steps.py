@@ -324,11 +324,8 @@ def _assign_to_provider(
     if task.what == "reply_account" and reply_due_at and reply_due_at <= finder.scope.now:
         return  # the draft stands
     if task.repairer_id:
-        roles = frozenset({"contractor"})
-        people = finder.find_holders(project, roles) & {task.repairer_id}
-        yield replace(
-            step, roles=frozenset({"repairer"}), people=people, optional=not people
-        )  # an unclaimed order lapses
+        order_id = task.ref_id if task.what == "mend" else task.mending_id
+        yield finder.assign_repairer(step, project, order_id, task.repairer_id)
         return
     contract_id = task.ref_id if task.what == "ask_rest" else task.contract_id
     contract = next(

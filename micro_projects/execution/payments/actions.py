@@ -83,7 +83,7 @@ def request_payment(
     """
     permit(by, "project.request_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    contractor = parties.get_represented_contractor(by, project, under)
+    contractor = parties.get_represented_contractor(by, project, mending or under)
     contract = _resolve_request_contract(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)

@@ -20,7 +20,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.providers.actions import enter_paper
 from micro_projects.execution.providers.forms import PaperScan
 from micro_projects.execution.providers.rules import PAPERS
-from micro_projects.execution.settlement.models import Termination
+from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import hookspecs as proposal_hookspecs
@@ -46,7 +46,9 @@ _DESPITE_LEADS = ("projects.accept", "projects.settle_purchase")
 """The pages that approve or pay, and so ask for a reason if they show a high lead."""
 
 
-def require_project_permission(project: Project, name: str, under: Contract | None = None) -> None:
+def require_project_permission(
+    project: Project, name: str, under: Contract | RepairOrder | None = None
+) -> None:
     """Raise `Refused` unless the current user has permission `name` in this project.
 
     Contractor and supervisor pages also require being this project's contractor or supervisor.
@@ -73,7 +75,7 @@ def handle_project_form(
     states: tuple[str, ...] = (),
     back: str = "",
     previewed: bool = True,
-    under: Contract | None = None,
+    under: Contract | RepairOrder | None = None,
     **context: Any,
 ) -> ResponseReturnValue:
     """Render a project form, or on a valid POST run `do` in a write transaction and redirect (303).
@@ -82,7 +84,7 @@ def handle_project_form(
     in one of `states`, where given. The redirect goes to `back`, by default the project page.
 
     Staff who fill in a provider's form must attach its signed document, and the entry is published as theirs.
-    The provider is that of the contract `under`, by default the latest.
+    The provider is that of the contract or repair order `under`, by default the latest contract.
     """
     code = project.code
     require_project_permission(project, name, under)

@@ -281,7 +281,7 @@ class Check(Form):
     )
     untrue = BooleanField(
         _l("提交的照片或材料造假"),
-        description=_l("仅在退回时勾选。勾选后，将发布拟暂停该单位承接资格的公示，该单位可提出异议。"),
+        description=_l("仅在退回时勾选。勾选后，先由该单位说明情况，再由街道决定是否暂停其承接项目。"),
     )
 
     def validate_untrue(self, field: BooleanField) -> None:

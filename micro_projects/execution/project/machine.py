@@ -173,10 +173,11 @@ SUSPENSION = Machine(
     (
         step("noticed", "impose", "imposed", CLOCK, "E7"),
         step("noticed", "void", "void", "officer district panel", "E7"),
+        *(step(source, "lift", "void", "district", "E7") for source in ("noticed", "imposed")),
     ),
     finals=("imposed", "void"),
 )
-"""The state machine of a contractor's suspension (X3); an imposed one expires by date."""
+"""The state machine of a contractor's suspension (X3); an imposed one expires by date, unless it is lifted."""
 
 VARIATION_STATES = {
     "proposed": N_("已提出"),

@@ -12,7 +12,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, hook_queries, queries, refusals
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Termination
+from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -68,7 +68,9 @@ def acts_for(by: Actor | None, project: Project, firm: Contractor | None) -> boo
     )
 
 
-def find_paper_provider(by: Actor, project: Project, under: Contract | None = None) -> Contractor | None:
+def find_paper_provider(
+    by: Actor, project: Project, under: Contract | RepairOrder | None = None
+) -> Contractor | None:
     """Return the contractor of `under`, or else the latest, if `by` may enter its paper documents."""
     contract = (under or queries.newest_contract(project.id)) if by.holds(CLERKS, project.path) else None
     contractor = db.session.get(Contractor, contract.contractor_id) if contract else None
@@ -76,7 +78,7 @@ def find_paper_provider(by: Actor, project: Project, under: Contract | None = No
 
 
 def get_represented_contractor(
-    by: Actor, project: Project | None = None, under: Contract | None = None
+    by: Actor, project: Project | None = None, under: Contract | RepairOrder | None = None
 ) -> Contractor:
     """Return the contractor that `by` represents. Raises `Refused` if they have not registered one.
 

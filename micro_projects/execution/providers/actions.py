@@ -39,6 +39,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 ENTERED = N_("项目%(code)s“%(title)s”：%(firm)s的%(paper)s由工作人员照纸质材料代录。")
+_STATED = N_("项目%(code)s“%(title)s”：%(firm)s的%(paper)s由工作人员代录。")
 ON_PAPER = {
     True: N_("即日起，工作人员可代录%(firm)s的纸质材料，每次代录都会通知您。"),
     False: N_("工作人员不再代录%(firm)s的材料，请自行在网上办理。"),
@@ -148,28 +149,30 @@ def set_on_paper(by: Actor, firm: Contractor, allowed: bool, now: datetime) -> N
 def enter_paper(
     by: Actor, project: Project, firm: Contractor, kind: str, file_id: int | None, now: datetime
 ) -> None:
-    """Store the scan behind an action taken for a provider, publish who entered it and notify the provider."""
+    """Publish who took an action for a provider and notify it. All but `rules.STATEMENTS` need their scan."""
     permit(by, "project.enter_paper", project.place_id, project.path)
     require(parties.takes_papers(project, firm), NOT_ALLOWED)
     if kind == "request_acceptance":
         officers = {holder.person_id for holder in people_queries.holders(project.path, now, ("officer",))}
         require(officers != {by.id}, refusals.NOBODY_TO_ACCEPT)
-    scan = db.session.get_one(File, require_found(file_id, rules.SCAN_NEEDED))
-    db.session.add(
-        PaperDocument(
-            project_id=project.id, contractor_id=firm.id, kind=kind, file_id=scan.id, by_id=by.id, at=now
+    facts = {"clerk": mark_person_name(people_queries.names([by.id])[by.id])}
+    if kind in rules.PAPERS:
+        scan = db.session.get_one(File, require_found(file_id, rules.SCAN_NEEDED))
+        facts["document"] = scan.sha256.hex()
+        db.session.add(
+            PaperDocument(
+                project_id=project.id, contractor_id=firm.id, kind=kind, file_id=scan.id, by_id=by.id, at=now
+            )
         )
-    )
     audit_trail.write_audit_entry(by, "project.enter_paper", project.ref, now, contractor=firm.id, kind=kind)
     message = build_message(
-        ENTERED,
+        ENTERED if kind in rules.PAPERS else _STATED,
         code=project.code,
         title=project.title,
         firm=name_in_summary(firm),
-        paper=build_message(rules.PAPERS[kind]),
+        paper=build_message((rules.PAPERS | rules.STATEMENTS)[kind]),
     )
     inbox.send_notification([firm.person_id], message, f"{url(project)}/delivery", now)
-    facts = {"clerk": mark_person_name(people_queries.names([by.id])[by.id]), "document": scan.sha256.hex()}
     disclose(project, "paper_entered", message, now, facts)
 
 

@@ -17,6 +17,8 @@ PAPERS = {
     "enter_account": N_("收款账户证明"),
 }
 """The name of the paper document behind each of a provider's actions."""
+STATEMENTS = {"repair": N_("维修答复"), "finding": N_("对发现事项的答复"), "hearing": N_("情况说明")}
+"""What a provider may also say by phone, so that there is no scan. Somebody else checks each, and none moves money."""
 
 SCAN_NEEDED = Refusal(
     "paper_scan_needed", N_("代录须附对方签字或盖章的材料。"), N_("请上传照片或 PDF，再提交。"), 422

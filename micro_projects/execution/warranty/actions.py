@@ -7,9 +7,9 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.contractors.hearing_actions import open_hearing
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contractors.suspension_actions import suspend
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
@@ -81,7 +81,7 @@ def order_repair(
 ) -> RepairOrder:
     """Order another company to repair an overdue defect, paid from the retention, and return the order.
 
-    Payment follows the usual three-person process. The original contractor is put up for suspension. Raises
+    Payment follows the usual three-person process. The original contractor is heard about a suspension. Raises
     `Refused` if it still has time, the company is ineligible or the retention is insufficient.
     """
     permit(by, "project.order_mending", project.place_id, project.path)
@@ -149,7 +149,7 @@ def order_repair(
         **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
     disclose(project, "mending", message, now, facts)
-    suspend(by, project, "defect", reason, now, known_at=defect.reported_at)
+    open_hearing(by, project, "defect", now, known_at=defect.reported_at)
     return row
 
 

@@ -18,7 +18,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.project.queries import VOID_PAYMENTS, newest_contract
 from micro_projects.execution.project.rules import BEING_ACCEPTED
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
@@ -36,7 +36,7 @@ class OpenDefect(NamedTuple):
 
 
 def defects(project: Project, days: int) -> list[OpenDefect]:
-    """Return a project's open defects, oldest first; `days` is the working days allowed for each repair."""
+    """Return a project's open defects, oldest first; `days` working days apply unless the contract names its own."""
     reported: list[Defect] = [
         defect for group in execution_hookspecs.collect_project_defects.emit(project.id) for defect in group
     ]
@@ -44,6 +44,8 @@ def defects(project: Project, days: int) -> list[OpenDefect]:
         reported.append(
             Defect(project.id, _("验收被退回，须重新验收"), f"/projects/{project.code}/acceptance", None)
         )
+    if reported and (contract := newest_contract(project.id)):
+        days = contract.defect_days or days
     in_order = sorted(reported, key=lambda defect: defect.id)
     return [
         OpenDefect(defect, place_queries.due_after(defect.since, days) if defect.since else None)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.inbox.actions import batch_notifications
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.writer import batch_log_writes
-from micro_projects.execution.contractors.suspension_actions import suspend
+from micro_projects.execution.contractors.hearing_actions import open_hearing
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -24,12 +24,12 @@ from micro_projects.neighbourhood.service_requests.dispatching import (
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.formatting import ZONE
 
 
 def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime) -> None:
-    """Mark service requests overdue, publish this, escalate them and notify their reporters; a contractor that
-    ignored a defect is suspended. All must share a role, duty, area and deadline.
+    """Mark service requests overdue, publish this, escalate them and notify their reporters; a contractor is
+    asked for its side. All must share a role, duty, area and deadline.
     """
     require(matters, rules.NOT_DUE)
     first = matters[0]
@@ -54,8 +54,9 @@ def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime
             by, "matter.reassign", [(request.ref, None) for request in matters], now, was=office
         )
         return
+    last_day = (until - timedelta(seconds=1)).astimezone(ZONE).date()
     db.session.add_all(
-        build_history_entry(service_request, "overdue", by, now) for service_request in matters
+        build_history_entry(service_request, "overdue", by, now, day=last_day) for service_request in matters
     )
     for service_request in matters:
         service_request.overdue_at = service_request.overdue_at or now
@@ -72,20 +73,9 @@ def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime
                 now,
             )
             log_entries.overdue(service_request, office, until, now)
-    if office == "contractor":  # an ignored defect suspends the contractor
-        for service_request in matters:
-            assert service_request.about_id is not None
-            reason = build_message(
-                log_entries.OVERDUE[office], matter=service_request.code, due=until
-            ).chinese()
-            suspend(
-                by,
-                project_queries.by_id(service_request.about_id),
-                "defect",
-                reason,
-                now,
-                known_at=service_request.reported_at,
-            )
+    if office == "contractor":  # defects are never grouped
+        assert first.about_id is not None
+        open_hearing(by, project_queries.by_id(first.about_id), "defect", now, known_at=first.reported_at)
 
 
 def ask_again(by: Actor, matter: ServiceRequest, now: datetime) -> None:

@@ -80,11 +80,19 @@ def _select_contractor_defects(firm_id: int) -> Select[int, int, int]:
 
 
 def _was_overdue_with(office: str) -> ColumnElement[bool]:
-    """Build the SQL condition that a service request went overdue while assigned to `office`."""
+    """Build the SQL condition that a request went overdue with `office`, and no timely repair was entered later."""
+    answer = get_alias(ServiceRequestEvent, "answer")
+    repaired_in_time = exists().where(
+        answer.matter_id == ServiceRequestEvent.matter_id,
+        answer.id > ServiceRequestEvent.id,
+        answer.act == "answer",
+        answer.day <= ServiceRequestEvent.day,
+    )
     return exists().where(
         ServiceRequestEvent.matter_id == ServiceRequest.id,
         ServiceRequestEvent.act == "overdue",
         ServiceRequestEvent.office == office,
+        ~repaired_in_time.correlate(ServiceRequestEvent),
     )
 
 

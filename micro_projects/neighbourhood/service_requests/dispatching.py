@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.project import award_queries
+from micro_projects.execution.project.parties import CLERKS
+from micro_projects.execution.project.queries import newest_contract
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.mentions import accuses_office, names_person
@@ -105,7 +108,11 @@ def _get_answer_days(service_request: ServiceRequest) -> int:
     if duty is not None and duty.days is not None:
         return duty.days
     ruleset = pack_of(service_request)
-    return rules.days(service_request.office, service_request.topic, ruleset.matter_days, ruleset.defect_days)
+    contract = (
+        newest_contract(service_request.about_id or 0) if service_request.office == "contractor" else None
+    )
+    defect_days = (contract.defect_days if contract else None) or ruleset.defect_days
+    return rules.days(service_request.office, service_request.topic, ruleset.matter_days, defect_days)
 
 
 def get_recused_ids(
@@ -144,9 +151,20 @@ def handles(by: Actor | None, matter: ServiceRequest) -> bool:
     if matter.office == "contractor":
         assert matter.firm_id is not None
         # A contractor repairs its own defects, whoever the report names.
-        is_representative = award_queries.get_representative_id(matter.firm_id) == by.id
-        return is_representative and by.id not in queries.reporters(matter)
+        if award_queries.get_representative_id(matter.firm_id) == by.id:
+            return by.id not in queries.reporters(matter)
+        return bool(find_paper_provider(by, matter)) and by.id not in get_recused_ids(
+            matter, {by.id: by.name}
+        )
     return answers_as(by, matter.office, matter) and by.id not in get_recused_ids(matter, {by.id: by.name})
+
+
+def find_paper_provider(by: Actor | None, matter: ServiceRequest) -> Contractor | None:
+    """Return the contractor that holds a defect, if it works on paper and the actor may enter its answer."""
+    if by is None or matter.office != "contractor" or not by.holds(CLERKS, matter.path):
+        return None
+    contractor = db.session.get_one(Contractor, matter.firm_id)
+    return contractor if contractor.on_paper else None
 
 
 def answers_as(by: Actor, office: str, matter: ServiceRequest) -> bool:
@@ -170,6 +188,7 @@ def add_history_entry(
     helper: Actor | None = None,
     shown: bool = True,
     office: str = "",
+    day: date | None = None,
 ) -> ServiceRequestEvent:
     """Insert and return a history entry of a service request.
 
@@ -177,7 +196,7 @@ def add_history_entry(
     instead of the assigned one.
     """
     entry = build_history_entry(
-        matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office
+        matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office, day=day
     )
     db.session.add(entry)
     db.session.flush()
@@ -195,6 +214,7 @@ def build_history_entry(
     helper: Actor | None = None,
     shown: bool = True,
     office: str = "",
+    day: date | None = None,
 ) -> ServiceRequestEvent:
     """Build a history entry of a service request without adding it to the session."""
     return ServiceRequestEvent(
@@ -203,6 +223,7 @@ def build_history_entry(
         office=office or matter.office,
         by_id=by.person_id,
         helper_id=helper.id if helper else None,
+        day=day,
         text=text,
         file_id=file_id,
         at=now,

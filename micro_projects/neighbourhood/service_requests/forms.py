@@ -18,6 +18,7 @@ from wtforms import (
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.forms import AltField, PhotoField
+from micro_projects.execution.project.forms import RealDay
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
@@ -97,6 +98,10 @@ class Answer(Form):
     photo = PhotoField(_l("处理后的照片"))
     alt = AltField(of="photo")
     progress = SubmitField(_l("仍在办理，发布进展"))
+
+
+class RepairAnswer(Answer, RealDay):
+    """Form for answering a warranty defect, with the real day of its repair."""
 
 
 class Reason(Form):

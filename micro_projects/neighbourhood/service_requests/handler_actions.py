@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import update
 
@@ -13,6 +13,9 @@ from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.project import award_queries
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.real_days import validate_day
+from micro_projects.execution.providers.actions import enter_paper
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -23,6 +26,7 @@ from micro_projects.neighbourhood.service_requests.actions import clean_public_t
 from micro_projects.neighbourhood.service_requests.dispatching import (
     add_history_entry,
     assign,
+    find_paper_provider,
     get_recused_ids,
     handles,
     require_somebody_left,
@@ -41,17 +45,22 @@ def answer(
     *,
     photo: StoredUpload | None = None,
     alt: str = "",
+    done_on: date | None = None,
 ) -> None:
-    """Record the handler's answer, with an optional photo, and ask the reporters whether the problem is solved."""
+    """Record the handler's answer and ask the reporters whether it is solved. `done_on` is a repair's real day."""
     permit(by, "matter.answer", matter.place_id, matter.path)
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
+    if done_on is not None:
+        require(matter.kind == "defect", rules.NO_FIRM)
+        # The report may have been typed late too, so its date is no limit.
+        validate_day(done_on, db.session.get_one(Project, matter.about_id).in_use_on or done_on, now)
     text = clean_public_text(text)
     file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
     if matter.office != "contractor":  # answering counts as review, except by a contractor
         _publish_unreviewed_entries(matter, now)
     close_requests(matter, now)
-    add_history_entry(matter, "answer", by, now, text, file_id=file.id if file else None)
+    _record_step(matter, "answer", by, now, text, file.id if file else None, done_on)
     apply_transition(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
     matter.answered_at = matter.answered_at or now
     matter.asked = 1
@@ -60,7 +69,22 @@ def answer(
     notifications.notify_about_request(
         queries.get_reporters_to_ask(matter), notifications.ANSWERED, matter, now
     )
-    log_entries.answered(matter, now)
+    log_entries.answered(matter, now, done_on)
+
+
+def _record_step(
+    matter: ServiceRequest,
+    act: str,
+    by: Actor,
+    now: datetime,
+    text: str,
+    file_id: int | None = None,
+    day: date | None = None,
+) -> None:
+    """Add a handler's step to the history. One taken for a contractor on paper is marked and published as such."""
+    if provider := find_paper_provider(by, matter):
+        enter_paper(by, db.session.get_one(Project, matter.about_id), provider, "repair", None, now)
+    add_history_entry(matter, act, by, now, text, file_id=file_id, helper=by if provider else None, day=day)
 
 
 def post_progress(
@@ -77,7 +101,7 @@ def post_progress(
     _require_open(by, matter)
     text = clean_public_text(text)
     file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
-    add_history_entry(matter, "progress", by, now, text, file_id=file.id if file else None)
+    _record_step(matter, "progress", by, now, text, file.id if file else None)
     audit_trail.write_audit_entry(by, "matter.progress", matter.ref, now)
     notifications.notify_about_request(queries.reporters(matter), notifications.PROGRESS, matter, now)
 
@@ -87,7 +111,7 @@ def send_back(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> No
     permit(by, "matter.return", matter.place_id, matter.path)
     _require_open(by, matter)
     require(not matter.returned and rules.ABOVE[matter.office] != matter.office, rules.RETURNED)
-    add_history_entry(matter, "return", by, now, clean_public_text(text))
+    _record_step(matter, "return", by, now, clean_public_text(text))
     matter.returned = True
     _reassign(by, matter, "matter.return", rules.ABOVE[matter.office], now)
 
@@ -135,7 +159,7 @@ def join(by: Actor, matter: ServiceRequest, other: ServiceRequest, now: datetime
     reporter_ids = queries.reporters(matter)
     names = queries.holders(matter.path, None, now).names
     require_somebody_left(other, get_recused_ids(matter, names, reporter_ids), now)
-    add_history_entry(matter, "join", by, now, other.code)
+    _record_step(matter, "join", by, now, other.code)
     # Repoint earlier merges so that chains never form.
     db.session.execute(
         update(ServiceRequest).where(ServiceRequest.joined_id == matter.id).values(joined_id=other.id)

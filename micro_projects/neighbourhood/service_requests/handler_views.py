@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import make_response, render_template, url_for
@@ -13,7 +14,7 @@ from flask_babel import gettext as _
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.problem_reports import urgent_queries
 from micro_projects.neighbourhood.service_requests import handler_actions, queries
-from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Reason
+from micro_projects.neighbourhood.service_requests.forms import Join, Reason, RepairAnswer
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.pages import build_request_page
 from micro_projects.web.access import allow
@@ -29,14 +30,15 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @allow("matter.answer")
 def answer(code: str) -> ResponseReturnValue:
     """Submit the handler's answer to a service request, or a progress update."""
-    form = Answer()
+    form = RepairAnswer()
 
     def save_answer(service_request: ServiceRequest, at: datetime) -> None:
         """Save the answer from the form."""
         show_text(form.text.data)
         if not form.progress.data and urgent_queries.list_open_requests([service_request.id]):
             add_warning(_("答复后，待批准的应急申请将被撤销。如仍需抢修，请返回并改为发布进展。"))
-        save = handler_actions.post_progress if form.progress.data else handler_actions.answer
+        save_final = partial(handler_actions.answer, done_on=form.done_on.data)
+        save = handler_actions.post_progress if form.progress.data else save_final
         save(
             get_actor(),
             service_request,

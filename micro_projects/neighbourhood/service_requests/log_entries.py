@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from micro_projects.disclosure.log.writer import disclose_about
@@ -56,9 +56,10 @@ def opened(matter: ServiceRequest, now: datetime) -> None:
     _disclose_request("matter.opened", matter, message, now, **project, until=_format_deadline(matter))
 
 
-def answered(matter: ServiceRequest, now: datetime) -> None:
-    """Log publicly that a service request was answered, and by which role."""
-    _disclose_request("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now)
+def answered(matter: ServiceRequest, now: datetime, done_on: date | None = None) -> None:
+    """Log publicly that a service request was answered, by which role, and the real day of a repair."""
+    facts = {"done_on": done_on.isoformat()} if done_on else {}
+    _disclose_request("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now, **facts)
 
 
 def reopened(matter: ServiceRequest, now: datetime) -> None:

@@ -1,6 +1,6 @@
 """Models for service requests and their history, with triggers that enforce who may close one."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy import text as sql
@@ -124,6 +124,9 @@ class ServiceRequestEvent(Base):
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """None for the scheduler."""
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """Who entered it for the reporter or, if also `by_id`, for a contractor on paper."""
+    day: Mapped[date | None]
+    """For an answer, the real day of a warranty repair; for an overdue entry, the last day allowed."""
     text: Mapped[str]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]

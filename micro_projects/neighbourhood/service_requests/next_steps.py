@@ -48,9 +48,11 @@ WAITS = {
 }
 EXCERPT_LENGTH = 30
 _WORKER = frozenset({"worker"})
+_ENTER_REPAIR = N_("联系承接单位维修，并代录其答复")
 
 label_task("matter.answer", NC_("task", "答复居民"), Button.ANSWER)
 label_task(ANSWER["concern"], NC_("task", "答复居民"), Button.ANSWER, detail="")
+label_task(_ENTER_REPAIR, NC_("task", "代录维修答复"), Button.ENTER)
 label_task("matter.show", NC_("task", "审核居民反映"), Button.DECIDE)
 label_task("matter.approve_urgent", NC_("task", "审批应急抢修"), Button.DECIDE)
 label_task("matter.request_urgent", NC_("task", "申请应急抢修"), Button.REQUEST)
@@ -99,11 +101,12 @@ class _Facts:
         return dict(urgent_queries.list_open_requests(self.ids))
 
     @cached_property
-    def representatives(self) -> dict[int | None, int]:
-        """The person who speaks for each contractor."""
+    def contractors(self) -> dict[int | None, Contractor]:
+        """The contractors whose warranties cover the defects, by id."""
         firm_ids = {request.firm_id for request in self.requests}
-        query = select(Contractor.id, Contractor.person_id).where(Contractor.id.in_(firm_ids))
-        return {row[0]: row[1] for row in db.session.execute(query)}
+        return {
+            row.id: row for row in db.session.scalars(select(Contractor).where(Contractor.id.in_(firm_ids)))
+        }
 
     @cached_property
     def offline_entries(self) -> dict[int, str]:
@@ -139,9 +142,11 @@ class _Facts:
 
     def find_handlers(self, request: ServiceRequest, office: str) -> frozenset[int]:
         """Return who can answer for an office."""
+        if office == "contractor" and self.contractors[request.firm_id].on_paper:
+            return self.find_handlers(request, "worker") or self.find_handlers(request, "officer")
         if office == "contractor":
             holders = self.scope.find_people({office}, request.place_id)
-            return (holders & {self.representatives[request.firm_id]}) - self.reporters[request.id]
+            return (holders & {self.contractors[request.firm_id].person_id}) - self.reporters[request.id]
         place_id = request.grid_id if request.grid_id in self.scope.paths else None
         holders = self.scope.find_people(_get_office_roles(office), place_id or request.place_id)
         people = frozenset(
@@ -248,6 +253,8 @@ def _iter_handling_steps(
         due=request.due_at,
         missed=request.overdue_at,
     )
+    if request.office == "contractor" and facts.contractors[request.firm_id].on_paper:
+        step = replace(step, what=_ENTER_REPAIR, roles=step.roles | _WORKER)
     if not handlers and request.office in ("grid", "contractor"):  # neither has substitutes
         yield NextStep("matter.wait", record, N_("如逾期未答复，将转交社区办理"), not_before=request.due_at)
     elif request.about_id is None and request.id in facts.urgent_requests:

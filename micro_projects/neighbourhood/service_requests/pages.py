@@ -27,7 +27,7 @@ from micro_projects.neighbourhood.problem_reports import rules as problem_report
 from micro_projects.neighbourhood.problem_reports.forms import CategoryForm
 from micro_projects.neighbourhood.problem_reports.joint_handling_actions import may_change_category
 from micro_projects.neighbourhood.service_requests import forms, guest_reporters, page_queries, queries, rules
-from micro_projects.neighbourhood.service_requests.dispatching import handles
+from micro_projects.neighbourhood.service_requests.dispatching import find_paper_provider, handles
 from micro_projects.neighbourhood.service_requests.handler_actions import is_reported_by_contractor, may_show
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.web.access import may
@@ -138,7 +138,7 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     )
     if viewer.handles:
         available_forms |= {
-            "answer": forms.Answer(formdata=None),
+            "answer": forms.RepairAnswer(formdata=None),
             "join": forms.Join(formdata=None, others=others),
         }
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:
@@ -181,7 +181,8 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
         "sentence": describe_status(matter, mine=viewer.reporter is not None),
         "history": history,
         "replaceable": replaceable,
-        "replied_by_staff": last_reply is not None and last_reply.helper_id is not None,
+        "replied_by_staff": last_reply is not None and last_reply.act in SAYS and bool(last_reply.helper_id),
+        "paper_provider": find_paper_provider(actor, matter),
         "category": duty_list_queries.line(matter.line_id) if "category" in available_forms else None,
         "dangerous": matter.topic == "danger"
         or any(problem_report_rules.suggests_danger(event.words) for event in history[:1]),
@@ -271,7 +272,7 @@ def build_history(service_request: ServiceRequest, rows: Any, viewer: ViewerRole
         [
             event.by_id
             for event in rows
-            if event.by_id and event.act not in SAYS and event.office != "contractor"
+            if event.by_id and event.act not in SAYS and (event.office != "contractor" or event.helper_id)
         ]
     )
     items = []
@@ -308,6 +309,8 @@ def _get_author_label(entry: ServiceRequestEvent, officials: dict[int, str]) -> 
         return str(_("反映人"))
     if entry.act == "propose" and not entry.text:  # hide a draft's author, who is often the reporter
         return ""
+    if entry.office == "contractor" and entry.helper_id:
+        return str(_("承接单位（%(name)s代录）", name=officials.get(entry.by_id, "")))
     return f"{_(rules.OFFICES[entry.office])} {officials.get(entry.by_id, '')}".strip()
 
 

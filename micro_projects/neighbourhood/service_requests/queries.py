@@ -22,7 +22,6 @@ from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.deliberation.moderation.rules import ContributionText
 from micro_projects.disclosure.masks.queries import select_original
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
@@ -207,7 +206,7 @@ class Holders(NamedTuple):
 
 
 def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = False) -> Holders:
-    """Return who can act today in each handling role for an area, plus the contractor's representative.
+    """Return who can act today in each handling role for an area, and who answers for the contractor.
 
     `in_grid` means the area is a grid.
     """
@@ -218,7 +217,11 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
         of_grid = in_grid and holder.path == path and holder.role == "worker"
         by_office.setdefault("grid" if of_grid else holder.role, set()).add(holder.person_id)
     if firm_id is not None:
-        by_office["contractor"] = {project_queries.get_representative_id(firm_id)}
+        contractor = db.session.get_one(Contractor, firm_id)
+        if contractor.on_paper:
+            by_office["contractor"] = by_office.get("worker") or by_office.get("officer", set())
+        elif contractor.kind != "staff" and has_account(contractor.person_id):
+            by_office["contractor"] = {contractor.person_id}
     holders_by_office = {office: frozenset(people_) for office, people_ in by_office.items()}
     return Holders(holders_by_office, {holder.person_id: holder.name for holder in rows})
 

@@ -103,3 +103,14 @@ def test_resubmitted_objection_is_saved_once(works: Works) -> None:
     for page in ("first", "drawn anew"):
         visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", once=page, **fields)
     assert len(queries.of_notice(notice.id)) == 1
+
+
+@pytest.mark.each_database
+def test_objection_made_by_phone_is_recorded_as_such(works: Works) -> None:
+    awarded(works)
+    visits = Objecting(works)
+    notice = latest_notice(works.project, "E1")
+    fields = {"about": "procedure", "text": "地点写错了。", "name": "王阿姨", "affected": "我住8栋"}
+    at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="phone", **fields)
+    assert queries.find(at.rpartition("/")[2]).objection.channel == "phone"
+    assert "电话" in visits.sees("worker2", at)

@@ -1,4 +1,4 @@
-"""The contractor register: computed performance records and automatic suspensions."""
+"""The contractor register: computed performance records and suspensions."""
 
 from __future__ import annotations
 
@@ -139,6 +139,8 @@ def test_repeated_false_evidence_posts_one_suspension_notice(works: Works) -> No
                 works.as_(SUPERVISOR), works.project, milestone, *inspection_args, untrue=True
             )
     contractor = queries.contractor(credit(1))
+    assert contractor_queries.suspensions(contractor.id) == []  # an inspector alone suspends nobody
+    warranty.suspend_heard(works)
     (suspension, _, notice) = contractor_queries.suspensions(contractor.id)[0]
     assert (suspension.ground, notice.kind) == ("false_evidence", "E7")
     assert len(contractor_queries.suspensions(contractor.id)) == 1
@@ -174,6 +176,7 @@ def test_cleared_contractor_can_be_suspended_for_new_false_evidence(works: Works
             milestone_actions.inspect(
                 works.as_(SUPERVISOR), works.project, milestone, *inspection_args, untrue=True
             )
+        warranty.suspend_heard(works)
 
     works.to_execution()
     report_false_evidence()
@@ -193,15 +196,16 @@ def test_cleared_contractor_gets_suspension_notice_only_for_new_defect(works: Wo
     Visits(works.app, works.clock).sends(
         "resident10", f"/matters/new?about={works.code}", topic="work", text="椅背断裂"
     )
-    for _ in range(20):
-        if not list_suspension_states():
-            works.pass_days(1)
+    works.pass_days(20)
+    warranty.suspend_heard(works)
     overturn_suspension(works)
     works.pass_days(20)
     warranty.assign_repair(ProjectPages(works), 2, 100)
+    warranty.suspend_heard(works)
     assert list_suspension_states() == ["void"]
     warranty.leave_defect_unrepaired(works, "resident11", "扶手松动")
-    assert list_suspension_states()[1:] == ["void"]
+    warranty.suspend_heard(works)
+    assert list_suspension_states() == ["noticed", "void"]
 
 
 def test_reopened_finding_does_not_cause_new_suspension(works: Works) -> None:
@@ -219,11 +223,13 @@ def test_reopened_finding_does_not_cause_new_suspension(works: Works) -> None:
         finding_actions.send_back(works.as_("affairs"), defect, "还是断的", now)
     works.pass_days(20)
     warranty.assign_repair(ProjectPages(works), 2, 100)
+    warranty.suspend_heard(works)
     assert list_suspension_states() == ["void"]
     with begin_write() as now:
         finding_actions.raise_finding(works.as_("affairs"), works.project.subject, "defect", "扶手松动", now)
     works.pass_days(20)
     warranty.assign_repair(ProjectPages(works), 2, 100)
+    warranty.suspend_heard(works)
     assert list_suspension_states() == ["noticed", "void"]
 
 

@@ -19,6 +19,8 @@ from micro_projects.execution.project import page_queries
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.parties import CLERKS
+from micro_projects.execution.providers.actions import enter_paper
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
@@ -244,12 +246,16 @@ def answer(
     number = finding.answers + 1
     about = Subject(finding.about_kind, finding.about_id)
     file = attach_file(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
+    provider = addressees.find_paper_provider(finding) if office == "contractor" and roles & CLERKS else None
+    if provider:
+        enter_paper(by, db.session.get_one(Project, finding.about_id), provider, "finding", None, now)
     db.session.add(
         FindingAnswer(
             finding_id=finding.id,
             number=number,
             office=office,
             by_superior=office not in {*roles, finding_rules.ANY_HANDLER},
+            by_clerk=provider is not None,
             by_id=by.id,
             at=now,
             text=text,

@@ -111,6 +111,8 @@ class FindingAnswer(Base):
     """The addressee for which it was given."""
     by_superior: Mapped[bool] = mapped_column(server_default=false())
     """Whether an officer gave it because the addressee missed the deadline."""
+    by_clerk: Mapped[bool] = mapped_column(server_default=false())
+    """Whether staff entered it for a contractor that works on paper."""
 
 
 class FindingAttachment(Base):

@@ -28,6 +28,7 @@ from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.machine import FINDING_STATES
 
 ANSWER = N_("书面答复发现事项%(code)s")
+_ENTER = N_("联系承接单位，代录其对发现事项%(code)s的答复")
 REVIEW = N_("复查您提出的发现事项%(code)s")
 TAKEN_OVER = N_("复查发现事项%(code)s（提出人已卸任）")
 RESIGN = N_("有利害关系的监督员辞任，改由他人复查")
@@ -35,6 +36,7 @@ AWAY = N_("复查人暂时无法办理，须待其返岗或卸任。")
 CHASE = N_("督办逾期的发现事项%(code)s")
 
 label_task("finding.answer", NC_("task", "书面答复发现事项"), Button.ANSWER)
+label_task(_ENTER, NC_("task", "代录承接单位答复"), Button.ENTER)
 label_task("finding.review", NC_("task", "复查发现事项"), Button.CHECK)
 label_task(TAKEN_OVER, NC_("task", "复查发现事项"), Button.CHECK, N_("提出人已卸任，改由您复查"))
 label_task("finding.chase", NC_("task", "督办逾期问题"), Button.VIEW)
@@ -49,7 +51,7 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
     reviewers = review_queries.load_reviewers(answered, scope.now)
     relations = load_relations([finding.about_id for finding in answered if finding.about_kind == "project"])
     steps = []
-    for finding, title, contractor_id in rows:
+    for finding, title, contractor_id, on_paper in rows:
         args = {"code": finding.code}
         record = OpenRecord(
             kind="finding",
@@ -63,7 +65,7 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
         )
         step = NextStep("finding.answer", record, ANSWER, facts=args, due=finding.due_at)
         if finding.state == "raised":
-            step = _assign_answer(scope, step, finding, contractor_id)
+            step = _assign_answer(scope, step, finding, contractor_id, on_paper=on_paper)
         else:
             recused = {key for reason in RECUSED for key in relations[finding.about_id][reason]}
             step = _assign_review(scope, step, finding, *reviewers[finding.id], recused)
@@ -86,10 +88,15 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
     return steps
 
 
-def _assign_answer(scope: Scope, step: NextStep, finding: Finding, contractor_id: int | None) -> NextStep:
+def _assign_answer(
+    scope: Scope, step: NextStep, finding: Finding, contractor_id: int | None, *, on_paper: bool
+) -> NextStep:
     roles = set(finding.pending) - {rules.ANY_HANDLER}
     if rules.ANY_HANDLER in finding.pending:
         roles |= {*rules.HANDLERS, *(["finance"] if finding.payment else [])} - set(finding.offices)
+    if on_paper and "contractor" in finding.pending:
+        step = replace(step, what=_ENTER) if roles == {"contractor"} else step
+        roles.add("worker" if scope.find_people(["worker"], finding.place_id) else "officer")
     people = scope.find_people(roles - {"contractor"}, finding.place_id, excluding=[finding.raised_by])
     if "contractor" in roles:
         people |= scope.find_people(["contractor"], finding.place_id) & {contractor_id}
@@ -129,9 +136,9 @@ def _assign_review(
 
 @built_once
 def _select_open(place_ids: Sequence[int], code: str, *, by_code: bool) -> Executable:
-    """Select the open findings, each with its project's title and the contractor's account holder."""
+    """Select the open findings, each with its project's title and how the contractor answers."""
     query = (
-        select(Finding, Project.title, Account.person_id)
+        select(Finding, Project.title, Account.person_id, Contractor.on_paper)
         .join_from(Finding, SubjectRow, SubjectRow.id == Finding.id)
         .outerjoin(Project, Project.id == Finding.about_id)
         .outerjoin(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))

@@ -17,6 +17,7 @@ from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.payments import recovery_queries
+from micro_projects.execution.project.parties import CLERKS
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import SubjectLink
@@ -220,7 +221,11 @@ def _build_answer_form(finding: Finding, submitted: Any) -> forms.Answer | None:
     if not offices:
         return None
     form: forms.Answer = _get_submitted_or_blank_form(submitted, forms.Answer)
-    form.office.choices = [SelectChoice(office, _(OFFICES[office]).capitalize()) for office in offices]
+    labels = {office: _(OFFICES[office]).capitalize() for office in offices}
+    provider = addressees.find_paper_provider(finding) if "contractor" in offices else None
+    if provider and get_actor().holds(CLERKS, finding.path):
+        labels["contractor"] = _("为%(firm)s代录（公开记录将注明由您代录）", firm=provider.name)
+    form.office.choices = [SelectChoice(office, label) for office, label in labels.items()]
     return form
 
 
