@@ -72,7 +72,12 @@ def _build_plan_form(community: Place) -> PlanCycle:
         )
         preset = build_ruleset(community.preset or DEFAULT_PRESET, community.first_budget)
         ruleset = next((cycle.pack for cycle in earlier), preset)
-    ruleset = offer_new_rules(ruleset, community.preset or DEFAULT_PRESET, (cycle.pack for cycle in cycles))
+    ruleset = offer_new_rules(
+        ruleset,
+        community.preset or DEFAULT_PRESET,
+        (cycle.pack for cycle in cycles),
+        needs_id_number=community.needs_id_number,
+    )
     earliest = schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now())
     return PlanCycle(data=build_initial_data(year, today, ruleset, earliest))
 

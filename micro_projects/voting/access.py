@@ -32,6 +32,8 @@ ACTS = {
     "round.return_share": SIGNED_IN,
     "round.mine": SIGNED_IN,
     "sample.draw": role("auditor"),
+    "sample.pick": THE_CLOCK,
+    "sample.check": role("affairs", "district"),
     "sample.answer": SIGNED_IN,
     "round.simulate": role("moderator", "worker", "officer"),
 }

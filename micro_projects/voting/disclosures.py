@@ -7,6 +7,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.messages.texts import TIE_RULE
 from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.rounds.rules import CHANNELS, FORMS, GROUNDS
+from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.voting.trustees.rules import STEPS
 
 KINDS = (
@@ -169,7 +170,7 @@ KINDS = (
     DisclosureKind(
         "round.marks_sampled",
         N_("名册登记抽查结果"),
-        N_("审计员抽查已登记的投票人后，公开抽查、确认、否认和未联系上的人数，不公开姓名。"),
+        N_("抽查或核查已登记的投票人后，公开抽查、确认、否认和未联系上的人数，不公开姓名。"),
         "sample.report",
     ),
     DisclosureKind(
@@ -190,5 +191,7 @@ CODES = {
     "round.step": STEPS,
     "rule_by": {"points": N_("按得分计，不按选票张数计")},
     "ties": TIE_RULE,
+    "vote_check": sample_rules.CHECK_OUTCOMES,
+    "vote_checker": sample_rules.CHECKERS,
 }
 """Display names for the codes in those entries' facts, by fact key (`kernel.disclosure.Codes`)."""

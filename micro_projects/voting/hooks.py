@@ -57,6 +57,8 @@ from micro_projects.voting.results.background import describe_backgrounds
 from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import actions as sample_actions
+from micro_projects.voting.samples import check_queries
+from micro_projects.voting.samples import next_steps as sample_next_steps
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.voting.trustees import actions as trustee_actions
 from micro_projects.voting.trustees import next_steps as trustee_next_steps
@@ -69,6 +71,10 @@ ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
     "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
 )
+_ADOPT_CHECKED = N_(
+    "%(motion)s已核查%(asked)d张选票：%(confirmed)d张确认属实，%(denied)d张被否认或查无此人，%(unreached)d张未能核实。"
+)
+_ADOPT_UNCHECKED = N_("%(motion)s本轮投票未经核查；抽中的%(asked)d张选票中，有%(denied)d张被本人在网上否认。")
 VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
 VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
 _VOTED_DOWN = N_("您的提案《%(title)s》已被否决，不予实施。详情见提案页。")
@@ -101,22 +107,27 @@ def interested(subject_id: int) -> set[int]:
 
 def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return motions to adopt the community's counted results, except where a ballot difference could change a
-    winner.
+    winner or the vote check is awaited. The motion states the check's totals, so it lapses if they change.
     """
     motions = []
     for round_ in queries.of_place(place_id, "counted"):
         proof = reconciliation_queries.proof(round_.id)
-        if not reconciliation_queries.may_be_adopted(round_):
+        check = check_queries.find_check(round_)
+        if not reconciliation_queries.may_be_adopted(round_) or (check and check.is_awaited(now)):
             continue
         facts: dict[str, Any] = {"round": round_.code}
         if proof is not None:
             facts |= {"short": proof.missing, "over": proof.surplus}
+        text = build_message(ADOPT if proof is None else ADOPT_WITH, **facts)
+        if check:
+            msgid = _ADOPT_CHECKED if check.sample.reported_at else _ADOPT_UNCHECKED
+            text = build_message(msgid, motion=text, **check.totals)
         motions.append(
             AgendaDue(
                 round_.ref,
                 round_.code,
                 build_message(N_("确认%(round)s的投票结果"), round=round_.code),
-                build_message(ADOPT if proof is None else ADOPT_WITH, **facts),
+                text,
                 round_.frozen_hash,
             )
         )
@@ -402,6 +413,7 @@ BINDINGS = (
     next_step_hookspecs.list_next_steps.bind("voting.week", channel_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("voting.reconcile", reconciliation_next_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("voting.keepers", trustee_next_steps.list_steps),
+    next_step_hookspecs.list_next_steps.bind("voting.samples", sample_next_steps.list_steps),
     hookspecs.round_frozen.bind(trustee_actions.notify_trustees_on_freeze),
     disclosure_hookspecs.lot_drawn.bind("tie", lot_drawn),
     disclosure_hookspecs.lot_drawn.bind(sample_rules.PURPOSE, sample_actions.drawn),

@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, and_, select
 from micro_projects.community.audit_trail.queries import watch_recent_transitions
 from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.voting import hookspecs
 from micro_projects.voting.decryption import actions as decryption_actions
@@ -29,6 +29,8 @@ from micro_projects.voting.rounds import actions, announcements, enrolment, quer
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
+from micro_projects.voting.samples import check_actions
+from micro_projects.voting.samples.models import MarkSample
 from micro_projects.voting.trustees import jobs as trustee_jobs
 
 Step = Callable[..., object]
@@ -165,6 +167,13 @@ def _get_opening_time(round_: Round) -> datetime | None:
     return round_.opens_at if round_.resolve_by == "residents" else None
 
 
+def _close_round(by: Actor, round_: Round, now: datetime, ahead: roots.Roots | None = None) -> None:
+    """Close or extend the vote. Closing picks the voters to check, so that nobody can choose the moment."""
+    actions.close_round(by, round_, now, ahead)
+    if round_.state == "closed":
+        check_actions.draw_check(by, round_, now)
+
+
 def _get_decryption_time(round_: Round) -> datetime | None:
     """Return when to decrypt the ballots, or None if the key is unavailable or there is nothing to decrypt."""
     if not round_keys.has_private_key(round_.code) or round_keys.is_lost(round_):
@@ -236,11 +245,18 @@ JOBS = (
         "round.close",
         ("open",),
         lambda round_: round_.closes_at,
-        actions.close_round,
+        _close_round,
         prepare=roots.compute_roots,
         conditions=[Round.closes_at <= NOW],
     ),
     _build_round_job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
+    _build_round_job(
+        "round.call_checkers",
+        ("entering", "reconciled", "counted"),
+        check_actions.find_overdue_time,
+        check_actions.call_checkers,
+        conditions=[Round.id.in_(select(MarkSample.round_id).filter_by(lot_id=None, reported_at=None))],
+    ),
     *reconciliation_jobs.JOBS,
     _build_round_job(
         "round.unseal",

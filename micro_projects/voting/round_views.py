@@ -119,7 +119,7 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
 
 def _describe_jobs(round_: Round) -> list[StepLine]:
     """Return a round's next steps, the reader's own first."""
-    packages = ("voting", "voting.week", "voting.reconcile", "voting.keepers")
+    packages = ("voting", "voting.week", "voting.reconcile", "voting.keepers", "voting.samples")
     steps = list_record_steps(round_.code, round_.place_id, round_.path, now(), packages)
     return sorted(describe_steps(steps, get_actor(), now()), key=lambda line: not line.url)
 

@@ -1,6 +1,7 @@
 """A standalone council of six lets its residents vote, and is offered a group message at each step."""
 
 import html
+import io
 import re
 from datetime import timedelta
 
@@ -9,6 +10,8 @@ from journeys.test_small_council_year import BATCH, STAGES, STEPS, TEA, Year
 
 from builders.sole_community import PLACE
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import verify
 from micro_projects.voting.rounds import queries as round_queries
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
@@ -27,6 +30,26 @@ def read_message(browser, offer):
     )
 
 
+def open_vote(year):
+    """Take an open batch to its residents' vote."""
+    year.propose()
+    year.screen()
+    year.wait_until(year.post(f"{BATCH}-D1"))
+    year.submit("moderator", f"/c/{PLACE}/2026/summary", "/summary")
+    year.wait_until(year.post(f"{BATCH}-D2"))
+    year.wait(days=1)
+
+
+def visit_voters(year, ask):
+    """Take the affairs supervisor's task, record what `ask` learns about each name, and return the names."""
+    path = f"/rounds/{ROUND}/check"
+    assert f'href="{path}"' in year.staff["affairs"].get("/desk").text
+    page = year.staff["affairs"].get(path).text
+    questions = re.findall(r'<legend>\s*\S+ (\S+)\s*</legend>.*?name="(voter\d+)"', page, re.DOTALL)
+    year.submit("affairs", path, **{field: ask(name) for name, field in questions})
+    return [name for name, _field in questions]
+
+
 class WatchedYear(Year):
     """Collects what the pages after the council's submissions offer."""
 
@@ -38,7 +61,7 @@ class WatchedYear(Year):
         return page
 
 
-def test_council_of_six_holds_a_residents_vote_and_tells_the_group(app, clock):
+def test_council_of_six_holds_a_residents_vote_and_tells_the_group(app, clock, tmp_path):
     year = WatchedYear(app, clock, decided_by="residents")
     moderator, resident = year.staff["moderator"], year.residents[0]
     year.open()
@@ -61,6 +84,10 @@ def test_council_of_six_holds_a_residents_vote_and_tells_the_group(app, clock):
         voter.submit(voter.submit(f"/rounds/{ROUND}/vote", "/vote", choices=list(STAGES)), "/ballot")
     year.wait(days=4)
     year.wait(minutes=5)
+    year.stage = "check the vote"
+    assert len(visit_voters(year, lambda name: "yes")) == len(year.residents)
+    assert (year.submissions[year.stage], year.typed[year.stage]) == (1, 0)
+    year.stage = "adopt"
     year.meet(clock.at + timedelta(days=5))
     assert f"round/{ROUND}" in list_offers(moderator.get("/desk"))
     assert "以下项目入选" in read_message(resident, f"round/{ROUND}")
@@ -70,6 +97,8 @@ def test_council_of_six_holds_a_residents_vote_and_tells_the_group(app, clock):
     with app.app_context():
         assert round_queries.round_or_404(ROUND).ballots == len(year.residents)
         assert {project_queries.project(code).state for code in STAGES} == {"funded"}
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
+    assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
 
     year.deliver()
     assert f"proposal/{TEA}" in year.offered

@@ -48,6 +48,7 @@ _OMITTED: dict[str, Any] = {
     "no_objection_box": False,
     "small_council": False,
     "evaluation_for_all": False,
+    "vote_check": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
 
@@ -173,6 +174,7 @@ class Ruleset:
     no_objection_box: bool = False
     small_council: bool = False
     evaluation_for_all: bool = False
+    vote_check: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

@@ -197,8 +197,12 @@ def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
 
 
 def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
-    """Raise a serious finding against a round when a sampled resident recorded as having voted denies it."""
-    finding_actions.raise_finding(by, round_, "serious", text, now)
+    """Raise a serious finding against a round when a sampled resident recorded as having voted denies it.
+
+    A reviewer checks in the supervisory committee's place, so the committee reviews the answer.
+    """
+    acting_for = "" if rules.office_of(by, round_.path) else "affairs"
+    finding_actions.raise_finding(by, round_, "serious", text, now, acting_for=acting_for)
 
 
 def lot_wanted() -> ColumnElement[bool]:

@@ -42,6 +42,14 @@ COUNCIL: Mapping[str, tuple[str, str]] = {
         "第%(item)s项：应到人数比开会时少，纪要里的回避不足以说明原因",
         "item %(item)s: fewer members were counted than the recusals in the minutes explain",
     ),
+    "vote_check_totals": (
+        "%(round)s应核查一次，共%(size)s张选票，公布的数字与此不符",
+        "%(round)s must be checked once, on %(size)s ballots; the published totals do not agree",
+    ),
+    "vote_not_checked": (
+        "%(round)s确认结果时，未等待投票核查，或未如实注明核查情况",
+        "%(round)s was adopted without waiting for the vote check, or without stating its true outcome",
+    ),
     "vote_count": (
         "第%(item)s项：“%(what)s”记为%(said)s票，按姓名重算为%(right)s票",
         "item %(item)s: %(said)s “%(what)s” votes were declared, but %(right)s are named",

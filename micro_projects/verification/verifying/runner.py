@@ -29,6 +29,7 @@ from micro_projects.verification.verifying.checks.seats import seats
 from micro_projects.verification.verifying.checks.signature import read_heads, signature
 from micro_projects.verification.verifying.checks.tables import tables
 from micro_projects.verification.verifying.checks.tally import tally
+from micro_projects.verification.verifying.checks.vote_check import check_votes
 from micro_projects.verification.verifying.loading import load
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.record import succession_sort_key
@@ -48,6 +49,7 @@ CHECKS: tuple[tuple[str, Callable[[VerificationRun], Iterator[ReportLine]]], ...
     ("seats", seats),
     ("council", council),
     ("tally", tally),
+    ("tally", check_votes),
     ("ledger", ledger),
     ("quotation", quotation),
     ("payment", payment),

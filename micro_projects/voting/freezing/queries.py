@@ -143,11 +143,12 @@ def list_idle_cycles(cycle_ids: Sequence[int]) -> Sequence[Cycle]:
 
 
 def roll_until(round_: Round) -> datetime | None:
-    """Return the deadline for correcting the roll of a round voided on that ground, else None.
+    """Return the deadline for correcting the roll of a round voided for it or for false ballots, else None.
 
     No round freezes before it.
     """
-    return place_queries.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
+    doubts_roll = round_.void_ground in ("roll", "false_ballots")
+    return place_queries.due_after(round_.state_since, ROLL_DAYS) if doubts_roll else None
 
 
 def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:

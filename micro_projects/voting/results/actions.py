@@ -42,6 +42,8 @@ from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
+from micro_projects.voting.samples.check_queries import find_check
+from micro_projects.voting.samples.rules import CHECK_AWAITED
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -49,6 +51,7 @@ ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选�
 ADOPTED_BY_OFFICE = N_(
     "议事会应到不足五人，由街道代为确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。"
 )
+_UNCHECKED = N_("%(adopted)s本轮投票未经核查。")
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED_WITH_OFFICE = N_(
     "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
@@ -93,11 +96,14 @@ RESULT_WITH_OFFICE = N_(
 def adopt(by: Actor, round_: Round, now: datetime) -> None:
     """Adopt and publish the round's result after the council's motion carried (P12).
 
-    Raises `Refused` if a count difference could change a winner or went unexplained.
+    Raises `Refused` if a count difference could change a winner or went unexplained, or while the vote check is
+    awaited.
     """
     require(not reconciliation_queries.could_change(round_), reconciliation_rules.COULD_CHANGE)
     require(not reconciliation_queries.was_overdue(round_.id), reconciliation_rules.ONLY_VOID)
     require(reconciliation_queries.may_be_adopted(round_), reconciliation_rules.NOT_SETTLED)
+    if check := find_check(round_):
+        require(not check.is_awaited(now), CHECK_AWAITED, until=check.due_at)
     audit_trail.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
     by_office = decided_in_office("result.adopt", [round_.id], now)
     _publish_adoption(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
@@ -106,7 +112,13 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
 def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
     """Publish that the round's result was adopted and emit the `result_adopted` hook."""
     winners, spent = _total_funded_projects(round_)
-    disclose_step(round_, "round.adopted", msgid, now, winners=winners, spent=spent)
+    message = build_message(msgid, round=round_.code, winners=winners, spent=spent)
+    facts = {"round": round_.code, "winners": winners, "spent": spent.fen}
+    if check := find_check(round_):
+        facts["vote_check"] = check.outcome
+        if check.outcome == "unchecked":
+            message = build_message(_UNCHECKED, adopted=message)
+    disclose_about(round_, "round.adopted", message, at=now, facts=facts)
     voting_hookspecs.result_adopted.emit(round_, by, now)
 
 
@@ -386,6 +398,8 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
     """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
     discrepancies = reconciliation_rules.differing(reconciliation_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
+    if check := find_check(round_):
+        rule["vote_check"] = check.outcome
     return ({} if round_.ballots is None else rule) | {
         "differences": [reconciliation_rules.figures(line) for line in discrepancies],
         "round": round_.code,

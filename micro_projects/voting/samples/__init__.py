@@ -1,4 +1,5 @@
-"""Audit samples: an auditor randomly draws voters marked as having voted and asks whether they really did.
+"""Voter samples: voters marked as having voted are drawn and asked whether they really did.
 
-Start with `actions.py`.
+An auditor draws publicly (`actions.py`). Under the batch rule `vote_check`, the server picks the sample that a second
+person checks before the result is adopted (`check_actions.py`).
 """

@@ -16,19 +16,19 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.draw_population import Population
 from micro_projects.disclosure.log.models import RandomDraw
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.rounds import households, queries
-from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import number_due
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 REPORTED = N_(
     "审计员抽查%(round)s的名册登记：%(population)d人登记投过票，公开抽签问了其中%(asked)d人，%(confirmed)d人确认是本人投的，"
@@ -43,6 +43,10 @@ DENIED = N_(
 )
 DENIED_HOMES = N_(
     "%(round)s第%(number)s次抽查：%(denied)s户在名册上登记投过票，家里说谁也没有投过。请查明这些登记是怎么来的。"
+)
+_CHECKED = N_(
+    "%(holder)s核查了%(round)s的%(asked)d张选票：%(confirmed)d张确认属实，%(denied)d张被否认或查无此人，"
+    "%(unreached)d张未能核实。未询问投票内容。"
 )
 ASKED = N_("经公开抽签，您被选为%(round)s的抽查对象。请回答是否投过票，切勿透露投票内容。")
 ASKED_HOME = N_(
@@ -128,30 +132,42 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
     require(own_rows, rules.NOT_ASKED)
     unanswered = [row for row in own_rows if sample_queries.can_answer(*row[:2])]
     for sample, sampled_voter, _channel in unanswered or own_rows[:1]:
-        _record_answer(by, round_, sample, sampled_voter, given, now)
+        record_answer(by, round_, sample, sampled_voter, given, now, is_online=True)
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
     """Record the answer that the auditor obtained, in person or by phone, from the voter at `rank` in sample
     `number`.
     """
-    permit(by, "sample.draw", round_.place_id, round_.path)
-    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
-    require(given in rules.ANSWERS, rules.UNKNOWN_ANSWER)
-    sample = sample_queries.sample(round_.id, number)
+    sample = for_auditor(by, round_, number)
     rows = {row.rank: row for row in sample_queries.asked(sample.id)}
-    _record_answer(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)
+    record_answer(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)
 
 
-def _record_answer(
-    by: Actor, round_: Round, sample: MarkSample, sampled_voter: MarkAsked, reply: str, now: datetime
+def record_answer(
+    by: Actor,
+    round_: Round,
+    sample: MarkSample,
+    sampled_voter: MarkAsked,
+    reply: str,
+    now: datetime,
+    *,
+    is_online: bool = False,
 ) -> None:
-    """Record a sampled voter's answer; raises `Refused` if they have answered or the sample has been reported."""
+    """Record an answer without a permission check; raises `Refused` if it is final or the sample is reported.
+
+    What the asker observed overrides an online answer, except that a denial stands if they reached nobody.
+    """
+    require(reply in rules.ANSWERS, rules.UNKNOWN_ANSWER)
     require(sample.reported_at is None, rules.REPORTED)
-    require(sampled_voter.answer in (None, "unreached"), rules.ANSWERED)
+    overrides = sampled_voter.is_online and not is_online
+    require(overrides or sampled_voter.answer in (None, "unreached"), rules.ANSWERED)
+    if (sampled_voter.answer, reply) == ("no", "unreached"):
+        return
     sampled_voter.answer = reply
     sampled_voter.answered_at = now
     sampled_voter.by_id = by.id
+    sampled_voter.is_online = is_online
     # The audit trail records that someone answered, not the answer.
     audit_trail.write_audit_entry(
         by, "sample.answer", round_.ref, now, sample=sample.number, rank=sampled_voter.rank
@@ -159,40 +175,41 @@ def _record_answer(
 
 
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
-    """Publish a sample's totals (asked, confirmed, denied, not reached); denials raise an audit finding.
+    """Publish the totals of an auditor's sample. Raises `Refused` while any answer is missing."""
+    sample = for_auditor(by, round_, number)
+    publish_totals(by, round_, sample, now)
 
-    Raises `Refused` while any answer is missing.
+
+def publish_totals(
+    by: Actor, round_: Round, sample: MarkSample, now: datetime, checker: str = ""
+) -> Sentence:
+    """Publish and return a sample's totals without a permission check; denials raise a finding.
+
+    `checker` is the role that made a vote check.
     """
-    permit(by, "sample.draw", round_.place_id, round_.path)
-    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
-    sample = sample_queries.sample(round_.id, number)
     require(sample.reported_at is None, rules.REPORTED)
     rows = sample_queries.asked(sample.id)
     unasked = sample.size - sum(row.answer is not None for row in rows)
     require(unasked == 0, rules.NOT_ALL_ASKED, left=unasked)
-    figures = {name: sum(row.answer == code for row in rows) for code, name in _FACT_BY_ANSWER.items()}
+    totals = sample_queries.count_answers(rows)
     sample.reported_at = now
-    audit_trail.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
-    report_msgid, denial_msgid = (
-        (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
+    audit_trail.write_audit_entry(by, "sample.report", round_.ref, now, sample=sample.number, **totals)
+    facts = {"round": round_.code, "population": sample.population, **totals}
+    if checker or "no_such_adult" in totals:
+        holder = build_message(rules.CHECKERS.get(checker, N_("审计员")))
+        message = build_message(_CHECKED, holder=holder, **facts)
+        finding = message.chinese()
+    else:
+        by_household = round_.unit == "household"
+        message = build_message(REPORTED_HOMES if by_household else REPORTED, **facts)
+        finding = (DENIED_HOMES if by_household else DENIED) % (facts | {"number": sample.number})
+    if totals["denied"]:
+        voting_hookspecs.vote_denied.emit(round_.subject, finding, by, now)
+    origin = (
+        {"vote_checker": checker} if checker else {"lot": db.session.get_one(RandomDraw, sample.lot_id).code}
     )
-    if figures["denied"]:
-        message = denial_msgid % {"round": round_.code, "number": number, "denied": figures["denied"]}
-        voting_hookspecs.vote_denied.emit(round_.subject, message, by, now)
-    random_draw = db.session.get_one(RandomDraw, sample.lot_id)
-    disclose_step(
-        round_,
-        "round.marks_sampled",
-        report_msgid,
-        now,
-        {"lot": random_draw.code},
-        population=sample.population,
-        asked=sample.size,
-        **figures,
-    )
-
-
-_FACT_BY_ANSWER = {"yes": "confirmed", "no": "denied", "unreached": "unreached"}
+    disclose_about(round_, "round.marks_sampled", message, at=now, facts=facts | origin)
+    return message
 
 
 def for_auditor(by: Actor, round_: Round, number: int) -> MarkSample:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -15,6 +16,7 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark, RoundMember
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -60,7 +62,20 @@ def samples(round_id: int) -> list[SampleTotals]:
 def sample(round_id: int, number: int) -> MarkSample:
     """Return the round's audit sample with this number. Raises `Refused` (404) if there is none."""
     query = select(MarkSample).where(MarkSample.round_id == round_id, MarkSample.number == number)
-    return require_found(db.session.scalar(query), NO_SAMPLE)
+    return require_found(db.session.scalar(query.where(MarkSample.lot_id.is_not(None))), NO_SAMPLE)
+
+
+def count_answers(rows: Sequence[MarkAsked]) -> dict[str, int]:
+    """Return a sample's totals as they are published. Nobody of that name living there is a denial."""
+    counts = Counter(row.answer for row in rows)
+    denied = counts["no"] + counts["nobody"]
+    totals = {
+        "asked": len(rows),
+        "confirmed": counts["yes"],
+        "denied": denied,
+        "unreached": counts["unreached"],
+    }
+    return totals | ({"no_such_adult": counts["nobody"]} if counts["nobody"] else {})
 
 
 def of_lot(lot_id: int) -> MarkSample:
@@ -74,6 +89,7 @@ def asked(sample_id: int) -> Sequence[MarkAsked]:
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 
 
+@unpacks_until("answer")
 class SampledVoter(NamedTuple):
     """A sampled voter as the auditor sees them: masked name, grid, household, marked channel and answer."""
 
@@ -83,6 +99,9 @@ class SampledVoter(NamedTuple):
     household: str
     channel: str
     answer: str | None
+    is_online: bool = False
+    entry_id: int = 0
+    person_id: int = 0
 
 
 def drawn(sample: MarkSample) -> list[SampledVoter]:
@@ -96,6 +115,9 @@ def drawn(sample: MarkSample) -> list[SampledVoter]:
             RollEntry.household,
             RollMark.channel,
             MarkAsked.answer,
+            MarkAsked.is_online,
+            MarkAsked.entry_id,
+            Person.id,
         )
         .join(RollEntry, RollEntry.id == MarkAsked.entry_id)
         .join(Person, Person.id == RollEntry.person_id)

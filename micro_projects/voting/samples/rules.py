@@ -2,14 +2,40 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
+from random import Random
+
 from micro_projects.kernel.refusal import N_, Refusal
 
 PURPOSE = "marks"
-ANSWERS = {"yes": N_("是本人投的"), "no": N_("没有投过"), "unreached": N_("未能取得联系")}
+ANSWERS = {
+    "yes": N_("是本人投的"),
+    "no": N_("没有投过"),
+    "nobody": N_("此处没有这位成年居民"),
+    "unreached": N_("未能取得联系"),
+}
 OF_HOUSEHOLD = {"yes": N_("是本人或家人投的"), "no": N_("家中无人投过票")}
 """Answer labels for household rounds."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """Round states in which roll marks no longer change."""
+CHECK_SIZE = 10
+CHECK_DAYS = 5
+"""Working days after closing in which the result waits for the vote check. `verify` repeats both numbers."""
+CHECKERS = {"affairs": N_("居务监督委员会"), "district": N_("区专员")}
+CHECK_OUTCOMES = {
+    "checked": N_("已核查，无人否认"),
+    "denied": N_("已核查，有选票被否认或查无此人"),
+    "unchecked": N_("未经核查"),
+}
+
+
+def pick_voters(groups: Iterable[Collection[int]], random: Random) -> list[int]:
+    """Pick `CHECK_SIZE` voters at random, using up each group before the next. Groups may overlap."""
+    picked: list[int] = []
+    for group in groups:
+        left = sorted(set(group).difference(picked))
+        picked += random.sample(left, min(len(left), CHECK_SIZE - len(picked)))
+    return picked
 
 
 def answers(unit: str) -> dict[str, str]:
@@ -42,3 +68,20 @@ NOT_ALL_ASKED = Refusal(
     N_("如无法联系，请记为“未能取得联系”。"),
 )
 REPORTED = Refusal("sample_reported", N_("本次抽查结果已公布。"), N_("如需再次核查，请另行抽签。"))
+CHECK_AWAITED = Refusal(
+    "vote_check_awaited",
+    N_("本轮投票尚未经第二人核查，暂不能确认结果。"),
+    N_("请等待核查结果公布；%(until)s后仍未核查的，可以确认，并注明未经核查。"),
+)
+NOT_CHECKER_YET = Refusal(
+    "vote_check_not_yours_yet",
+    N_("本轮投票先由居务监督委员会核查。"),
+    N_("%(until)s后仍未核查的，再请您核查。"),
+    403,
+)
+ADMITTED_THEM = Refusal(
+    "admitted_the_voters",
+    N_("抽中的投票人中，有人的登记、账号或选票由您经手，您不能核查本轮投票。"),
+    N_("请由未经手的居务监督委员或区专员核查。"),
+    403,
+)

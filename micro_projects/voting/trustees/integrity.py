@@ -62,6 +62,8 @@ def samples() -> Iterator[Finding]:
     contacted voters are not the first drawn.
     """
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
+        if sample.lot_id is None:  # the vote check
+            continue
         entrants = log_queries.draw_entrants(sample.lot_id)
         if {entrant.code: entrant.member_id for entrant in entrants} != sample_queries.fingerprints(
             sample.round_id

@@ -18,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import merkle
+from micro_projects.ops import migrations
 from micro_projects.voting.rounds import households
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
@@ -25,6 +26,7 @@ from micro_projects.voting.samples.models import MarkSample
 from micro_projects.voting.trustees import integrity as trustee_integrity
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
+from support.one_migration import downgrade_alone
 from support.terms import takes_office
 from support.voting import VotingScenario
 
@@ -126,6 +128,26 @@ def test_sampled_voter_answers_once_and_only_totals_are_published(closed: Voting
     assert not any("yes" in row or '"no"' in row for row in rows)
     with pytest.raises(Refused, match="sample_reported"), begin_write() as now:
         sample_actions.report(auditor, closed.round, sample.number, now)
+
+
+def test_auditors_observation_overrides_an_online_answer(
+    closed: VotingScenario, client: Any, sign_in: Any
+) -> None:
+    sample = draw_sample(closed, 20)
+    entry = papers.entry_of(closed, "resident01").id
+    rank = next(row.rank for row in sample_queries.asked(sample.id) if row.entry_id == entry)
+    with begin_write() as now:
+        sample_actions.answer(closed.actor("resident01"), closed.round, "yes", now)
+    sign_in("auditor")
+    address = f"/rounds/{closed.round.code}/samples/1"
+    assert f"{address}/{rank}/nobody" in client.get(address).text
+    assert client.post(f"{address}/{rank}/nobody").status_code == 303
+    assert client.post(f"{address}/{rank}/yes").refusal == "mark_answered"
+    with begin_write() as now:
+        for other in set(range(1, 21)) - {rank}:
+            sample_actions.record(closed.actor("auditor"), closed.round, 1, other, "yes", now)
+    assert client.post(f"{address}/report").status_code == 303
+    assert facts("round.marks_sampled")["denied"] == 1
 
 
 def test_only_auditor_can_draw_sample_and_only_after_closing(voting: VotingScenario) -> None:
@@ -251,3 +273,17 @@ def test_auditor_on_community_staff_cannot_work_on_its_sample(
         assert client.post(at + tail, data={"size": "2"}).status_code == 403
     sign_in("auditor")
     assert client.post(f"{at}/1/1/yes").status_code == 303
+
+
+@pytest.mark.each_database
+def test_sample_of_an_earlier_release_keeps_its_answers_and_guards(closed: VotingScenario) -> None:
+    draw_sample(closed, 2)
+    with begin_write() as now:
+        sample_actions.record(closed.actor("auditor"), closed.round, 1, 1, "no", now)
+    downgrade_alone("0110")
+    migrations.upgrade(db.engine, "0110")
+    with db.engine.connect() as plain:
+        answers = plain.execute(text("SELECT answer, is_online FROM mark_asked ORDER BY rank")).all()
+    assert answers == [("no", False), (None, False)]
+    with pytest.raises(DBAPIError, match="mark_asked_no_delete"), db.engine.begin() as plain:
+        plain.execute(text("DELETE FROM mark_asked"))

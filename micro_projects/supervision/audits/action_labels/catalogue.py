@@ -392,6 +392,7 @@ WORDS = deliberation.WORDS | {
     "round.unseal": N_("开票"),
     "round.void": N_("投票作废"),
     "sample.answer": N_("答复抽查"),
+    "sample.pick": N_("抽取待核查的投票人"),
     "sample.draw": N_("抽查名册登记信息"),
     "sample.report": N_("抽查结果公布"),
     "supervision.ask_report": N_("请监督员撰写监督小结"),

@@ -93,14 +93,16 @@ def raise_finding(
     others: Sequence[str] = (),
     deadline: date | None = None,
     documents: Sequence[StoredUpload] = (),
+    acting_for: str = "",
 ) -> Finding:
     """Create, publish and return a finding about a subject, and notify those who must answer it.
 
     The actor must be the project's supervisor, an auditor or a supervisory committee member. `payment` is a payment
-    number. The responsible `office` and each of the `others` answer separately.
+    number. The responsible `office` and each of the `others` answer separately. `acting_for` is the role in whose
+    place the actor checked a vote.
     """
-    permit(by, "finding.raise", about.place_id, about.path)
-    raised_as = _require_raiser_role(by, about)
+    permit(by, "sample.check" if acting_for else "finding.raise", about.place_id, about.path)
+    raised_as = acting_for or _require_raiser_role(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
     require(amount is None or amount > ZERO, NOTHING_TO_MOVE)
     if payment is not None:
