@@ -9,6 +9,7 @@ from datetime import timedelta
 
 import pytest
 from journeys.test_small_council_year import BATCH, Year
+from pypdf import PdfReader
 from sqlalchemy import select
 
 from builders.ledgers import write_ledger
@@ -215,6 +216,9 @@ def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, 
     assert "合同未约定修复时限" in visitor.get(f"/projects/{SLIDE}/warranty").text
     with year.app.app_context():
         assert project_queries.settlement(project_queries.project(SLIDE).id).paid == Money.yuan(25_500)
+    dossier = visitor.client.get(f"/projects/{SLIDE}/dossier.pdf").content
+    printed = "".join(page.extract_text() for page in PdfReader(io.BytesIO(dossier)).pages).replace("\n", "")
+    assert all(text in printed for text in ("何师傅来电放弃", "实际完成日期", "录入日期"))
     year.check_records(tmp_path)
 
 

@@ -75,8 +75,6 @@ class Digest:
     other_facts: _Facts
     needs_summary: bool
     """Whether the signed summary says something more."""
-    ties: Sequence[str] = ()
-    """A sentence for each tie of a bidder. `other_facts` has the details."""
 
 
 def build_digest(kind: str, facts: _Facts | None) -> Digest:
@@ -90,14 +88,16 @@ def build_digest(kind: str, facts: _Facts | None) -> Digest:
         keys.remove("independent")  # news only when some bidders are linked
     if not all(check["passed"] for check in facts.get("checks", ())):
         keys.append("checks")
+    key_facts = {key: facts[key] for key in keys}
+    if kind == "E1" and facts.get("tied"):  # the grounds stay in the full text
+        key_facts["tied"] = list(dict.fromkeys(map(_describe_tie, facts["tied"])))
     is_unusual = bool(facts.get("supplement") or facts.get("method") or facts.get("resolve_by") == "council")
     return Digest(
         headline=headline or _(KINDS[kind].name),
         items=items,
-        key_facts={key: facts[key] for key in keys},
+        key_facts=key_facts,
         other_facts={key: value for key, value in facts.items() if key not in keys},
         needs_summary=is_unusual or not headline or kind not in _TOLD_BY_FACTS,
-        ties=list(dict.fromkeys(map(_describe_tie, facts.get("tied", ())))) if kind == "E1" else (),
     )
 
 

@@ -10,6 +10,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.procurement import queries, rules, sealing
+from micro_projects.execution.procurement.actions import get_budget
 from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.procurement.models import Withdrawal
 from micro_projects.execution.project import award_queries, parties, refusals, task_actions
@@ -105,9 +106,9 @@ def _open_next_task(by: Actor, project: Project, now: datetime) -> None:
     task_actions.complete_task(project, "open", now)
     task_actions.complete_task(project, "award", now)
     ruleset = get_ruleset(project)
-    is_small = may_purchase(project.paperwork, project.procedure_amount, ruleset)
-    # Receipts need no award notice, so they must not be a way round one.
-    is_held = queries.is_award_notice_holding(project.id)
+    is_small = may_purchase(project.paperwork, max(get_budget(project), project.procedure_amount), ruleset)
+    # Receipts need no award notice, so they must not be a way round one, or round a pending change.
+    is_held = queries.is_award_notice_holding(project.id) or project_queries.open_variation(project.id)
     if is_small and not (is_held or project_queries.contracts(project.id)):
         apply_transition(project, MACHINE, "withdraw_invitation", by=by, at=now)
         due = place_queries.due_after(now, RECORD_DAYS)

@@ -302,7 +302,7 @@ def test_council_members_declared_interest_is_published_with_award(works: Works,
     page = client.get(f"/projects/{works.code}/procurement").get_data(as_text=True)
     assert f"议事会成员{member.name}：曾申报在该单位任职或与其有往来" in page
     notice = client.get(f"/notices/{works.code}-E1").get_data(as_text=True)
-    assert member.name in notice
+    assert f"议事会成员{member.name}与报价单位青禾1号工程有限公司有关联。" in notice
 
 
 # -- too dear -----------------------------------------------------------------------------------------
