@@ -37,7 +37,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions, rescope_actions
+from micro_projects.execution.procurement import award_actions, rescope_actions, withdrawal_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.purchases.actions import accept_purchase
@@ -330,6 +330,11 @@ ACTS: dict[str, tuple[Attempt, ...]] = {
     "project.propose_speaker": (propose_representative,),
     "project.confirm_speaker": (on_representative_change(representative_actions.confirm),),
     "project.decline_speaker": (on_representative_change(representative_actions.decline),),
+    "project.request_withdrawal": (on_project(withdrawal_actions.request_withdrawal, WHY),),
+    "project.decide_withdrawal": (
+        on_project(withdrawal_actions.confirm_withdrawal),
+        on_project(withdrawal_actions.decline_withdrawal, WHY),
+    ),
     "project.suspend": (suspend,),
     "project.propose_termination": (on_project(termination_actions.propose_termination, WHY, "nobody"),),
     "project.say_its_side": (on_project(termination_actions.record_contractor_response, WHY),),

@@ -184,6 +184,7 @@ ACTS: dict[str, dict[str, str]] = {
         "import_executing": "project.confirm_opening",
         "purchase": "project.purchase",
         "procure": "project.procure",
+        "withdraw_invitation": "project.decide_withdrawal",
         "contract": "project.contract",
         "start": "project.start",
         "suspend": "project.suspend",
@@ -306,6 +307,11 @@ ACTS: dict[str, dict[str, str]] = {
         "deny": "need.reply",
         "reopen": "need.reply",
         "rest": "need.help need.keep_time",
+    },
+    "award_withdrawal": {
+        "confirm": "project.decide_withdrawal",
+        "decline": "project.decide_withdrawal",
+        "lapse": f"project.drop_award {BY_OBJECTION}",
     },
     "variation": {
         "carry": BY_MOTION,

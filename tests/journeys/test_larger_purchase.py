@@ -216,6 +216,9 @@ def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, 
     assert "合同未约定修复时限" in visitor.get(f"/projects/{SLIDE}/warranty").text
     with year.app.app_context():
         assert project_queries.settlement(project_queries.project(SLIDE).id).paid == Money.yuan(25_500)
+    review = year.staff["auditor"].get(f"/audit/projects/{SLIDE}").text
+    assert "何大力的中选结果已撤回" in review
+    assert "¥24,000.00的报价随撤回失效后" in review
     dossier = visitor.client.get(f"/projects/{SLIDE}/dossier.pdf").content
     printed = "".join(page.extract_text() for page in PdfReader(io.BytesIO(dossier)).pages).replace("\n", "")
     assert all(text in printed for text in ("何师傅来电放弃", "实际完成日期", "录入日期"))

@@ -13,7 +13,7 @@ from micro_projects.execution.contracts import pause_actions, printing, template
 from micro_projects.execution.contracts import queries as contract_queries
 from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import ContractBasis
-from micro_projects.execution.project import actions, parties, queries, refusals
+from micro_projects.execution.project import actions, award_queries, parties, queries, refusals
 from micro_projects.execution.project.actions import get_contract_rules
 from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.form_handling import handle_project_form
@@ -66,7 +66,9 @@ def _build_contract_form(project: Project, basis: ContractBasis | None) -> Contr
     ruleset = get_contract_rules(project)
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
     max_advance = ruleset.share(ruleset.advance, basis.award.amount)
-    days = basis.quotation.days or 0
+    # A paper record gives only its first winner's days, which are the best guess for the runner-up too.
+    rivals = award_queries.quotations(basis.quotation.procurement_id)
+    days = basis.quotation.days or max(quotation.days or 0 for quotation, _firm in rivals)
     draft = template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
     cost = max(project.approved, basis.award.amount)
     is_repair = is_small_repair(project.paperwork, cost, ruleset)

@@ -52,5 +52,9 @@ WORDS = {
     "variation.lapse": N_("变更无法生效"),
 }
 """Audit-trail action -> label."""
-TOPICS = {"check_item.": N_("逐项验收"), "settlement_draft.": N_("决算草案")}
+TOPICS = {
+    "award_withdrawal.": N_("撤回申请"),
+    "check_item.": N_("逐项验收"),
+    "settlement_draft.": N_("决算草案"),
+}
 """Action prefix -> topic label."""

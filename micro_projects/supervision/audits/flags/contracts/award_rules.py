@@ -32,6 +32,7 @@ TIED_BIDDERS = N_("报价单位应相互独立，但%(firms)s的负责人、电�
 TIED_OFFICIAL = N_("承接单位不应与经办、监督人员存在利害关系，但%(firm)s与%(people)s有关联。")
 _PASSED_OVER = N_("一般应由最低报价（%(lowest)s）的单位中选，但%(firm)s以%(amount)s中选。")
 _RETENDERED = N_("重新采购不应抬高价格，但此前已有%(lowest)s的报价，最终却以%(amount)s中选。")
+_AFTER_WITHDRAWAL = N_("撤回不应为高价让路，但%(lowest)s的报价随撤回失效后，%(firm)s以%(amount)s中选。")
 _TOO_FEW = N_("金额为%(amount)s的采购应有%(needed)d家单位参与比价，但仅有%(count)d家报价。")
 _UNDER_LIMIT = N_("金额达到%(limit)s即应比价。本项目金额为%(amount)s，略低于该标准，直接交给%(firm)s承接。")
 _WITHDRAWN = N_("中选单位应由竞争产生，但其他单位都撤回了报价，只剩%(firm)s。")
@@ -102,7 +103,7 @@ def find_dearer_winner(deal: Deal) -> Iterator[Observation]:
         lowest = min((offer.amount for offer in offers if not offer.was_replaced), default=0)
         if lowest and deal.price >= max(round(premium * lowest), lowest + deal.scale * _LEAST_PREMIUM):
             yield deal.observe(
-                message,
+                _AFTER_WITHDRAWAL if lowest in deal.withdrawn_prices else message,
                 deal.price - lowest,
                 lowest=format_fen(lowest),
                 firm=deal.firm,

@@ -34,6 +34,7 @@ from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
+from micro_projects.execution.procurement.rules import WITHDRAWN
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
@@ -245,18 +246,22 @@ def _select_offers(below: Sequence[str], *, whole: bool) -> Executable:
         Contract.contractor_id == Contractor.id,
         Contract.ended_at.is_not(None),
     )
+    # Withdrawing an invitation must not hide the prices that it revealed.
+    is_withdrawn = Procurement.void_why == WITHDRAWN
+    lost_award = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_reason == WITHDRAWN)
     return (
         select(
             Procurement.project_id, Quotation.procurement_id, Quotation.id, Contractor.name, Quotation.text
         )
         .add_columns(cast(Quotation.amount, BigInteger).label("amount"), was_replaced.label("was_replaced"))
+        .add_columns((is_withdrawn | lost_award).label("was_withdrawn"))
         .join_from(Procurement, SubjectRow, SubjectRow.id == Procurement.project_id)
         .join(Quotation, Quotation.procurement_id == Procurement.id)
         .join(Contractor, Contractor.id == Quotation.contractor_id)
         .where(
             subjects("project", below, whole),
             Procurement.opened_at.is_not(None),
-            Procurement.void_at.is_(None),
+            Procurement.void_at.is_(None) | is_withdrawn,
         )
         .order_by(Quotation.id)
     )
@@ -270,6 +275,8 @@ def _add_offers(deal: Deal, award: Any, quotations: Sequence[Any]) -> None:
         if row.amount:
             offers = deal.rivals if is_rival else deal.earlier_offers
             offers.append(Offer(row.name, row.amount, row.text or "", row.was_replaced))
+            if row.was_withdrawn:
+                deal.withdrawn_prices.add(row.amount)
         elif is_rival and row.name != deal.firm:
             deal.withdrawn += 1
 

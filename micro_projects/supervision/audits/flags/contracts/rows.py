@@ -106,6 +106,8 @@ class Deal:
     tied_people: str = ""
     scale: float = 1
     """The community's limits as a share of the default ones, at most 1. Thresholds in yuan shrink with it."""
+    withdrawn_prices: set[int] = field(default_factory=set)
+    """The offers whose award, or whose invitation after its opening, the officer withdrew."""
 
     @property
     def total(self) -> int:
