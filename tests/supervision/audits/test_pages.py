@@ -117,9 +117,9 @@ def test_dashboard_links_to_full_flag_list_and_subareas(works: SupervisionScenar
     works.pass_days(10)
     signed_in(client, "auditor")
     page = text(client.get("/audit"))
-    assert 'href="/audit/flags/late"' in page
-    assert "FT-LH-2026-C1" in text(client.get("/audit/flags/late"))
-    assert "FT-LH-2026-C1" not in text(client.get("/audit/flags/late?until=2025-12-31"))
+    assert 'href="/audit/flags/hung"' in page
+    assert "FT-LH-2026-C1" in text(client.get("/audit/flags/hung"))
+    assert "FT-LH-2026-C1" not in text(client.get("/audit/flags/hung?until=2025-12-31"))
     assert re.findall(r'<option value="([\w-]+)"', page) == ["QH", "FT", "FT-LH", "FT-XM"]
     assert f"{len(CHECKS)}项常规检查均未发现疑点" in text(client.get("/audit?place=FT-XM"))
     assert client.get("/audit?place=nowhere").status_code == 404

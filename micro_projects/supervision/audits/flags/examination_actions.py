@@ -38,19 +38,8 @@ def record_examination(
     permit(by, "audit.examine_flag", place.id, place.path)
     require_independent(by, place.path)
     require(not examined or by.id not in about, _OWN_ACT)
-    require(note.strip(), NO_NOTE)
-    row = FlagExamination(
-        flag=flag,
-        key=key,
-        path=place.path,
-        examined=examined,
-        note=note,
-        by_id=by.id,
-        at=now,
-        finding_id=finding_id,
-    )
-    db.session.add(row)
-    db.session.flush()
+    row = FlagExamination(flag=flag, key=key, note=note, examined=examined, finding_id=finding_id)
+    _save_note(by, place, row, now)
     audit_trail.write_audit_entry(by, "audit.examine_flag", None, now, place=place.id, examination=row.id)
 
 
@@ -59,17 +48,15 @@ def record_remark(
 ) -> None:
     """Record a reason for proceeding, or a reviewer's opinion. That `concludes` a row about an auditor."""
     permit(by, "audit.review_flag" if concludes else "audit.remark_on_flag", place.id, place.path)
-    require(note.strip(), NO_NOTE)
-    row = FlagExamination(
-        flag=flag,
-        key=key,
-        path=place.path,
-        examined=concludes,
-        note=note,
-        by_id=by.id,
-        at=now,
-        is_remark=not concludes,
-    )
+    row = FlagExamination(flag=flag, key=key, note=note, examined=concludes, is_remark=not concludes)
+    _save_note(by, place, row, now)
+    audit_trail.write_audit_entry(by, "audit.remark_on_flag", None, now, place=place.id, examination=row.id)
+
+
+def _save_note(by: Actor, place: Place, row: FlagExamination, now: datetime) -> None:
+    require(row.note.strip(), NO_NOTE)
+    row.path = place.path
+    row.by_id = by.id
+    row.at = now
     db.session.add(row)
     db.session.flush()
-    audit_trail.write_audit_entry(by, "audit.remark_on_flag", None, now, place=place.id, examination=row.id)

@@ -174,9 +174,9 @@ class Lead(NamedTuple):
     is_corrected: bool = False
     shows_loss: bool = False
     """See `Observation.shows_loss`."""
-    amount: Money | None = None
     keyed_by: tuple[str, ...] = ()
     """The codes that identify it in place of its subjects, so that conclusions of earlier releases hold."""
+    amount: Money | None = None
 
     @property
     def codes(self) -> str:
