@@ -41,6 +41,7 @@ class Scenario:
     start: datetime
     rules: dict[str, str]
     batches: tuple[tuple[Idea, ...], ...]
+    on_paper: bool = False
 
 
 def choose_scenario(rng: Random, *, starts_late: bool) -> Scenario:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 import tempfile
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -14,7 +14,7 @@ from flask import Flask
 
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.places import queries as place_queries
-from micro_projects.demo.simulation import admissions, checks, post_mishaps, restoring, sweep
+from micro_projects.demo.simulation import admissions, checks, paper_council, post_mishaps, restoring, sweep
 from micro_projects.demo.simulation.catalogue import EVERY_YEAR, choose_mishaps, choose_occasions
 from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import load_public_names, set_up
@@ -74,7 +74,7 @@ class YearResult:
         return self.batches >= 2 and not (self.open_records or self.stuck or self.refused_tasks or findings)
 
 
-def play_year(seed: int, say: Say) -> YearResult:
+def play_year(seed: int, say: Say, *, on_paper: bool = False) -> YearResult:
     """Play the year that `seed` chooses, reporting each step to `say`."""
     from micro_projects.app import create_app
 
@@ -85,7 +85,7 @@ def play_year(seed: int, say: Say) -> YearResult:
             database = db.engine
             migrations.upgrade(database)
         try:
-            engine = Engine(create_world(app, clock, seed, say))
+            engine = Engine(create_world(app, clock, seed, say, on_paper=on_paper))
             while engine.play_turn():
                 pass
             return judge_year(engine, seed, Path(folder), _hide_remaining_posts(engine))
@@ -114,11 +114,14 @@ def _sign_and_print(world: World) -> None:
         pass
 
 
-def create_world(app: Flask, clock: ManualClock, seed: int, say: Say) -> World:
+def create_world(app: Flask, clock: ManualClock, seed: int, say: Say, *, on_paper: bool = False) -> World:
     """Fill an empty installation with the community that `seed` chooses."""
     rng = Random(seed)  # nosec B311 - must be repeatable
     mishaps = choose_mishaps(rng)
     scenario = choose_scenario(rng, starts_late=any(mishap.name == "year_end" for mishap in mishaps))
+    if on_paper:
+        scenario = replace(scenario, standalone=True, on_paper=True)
+        mishaps = paper_council.list_habits()
     clock.move_to(scenario.start)
     with app.app_context(), begin_write() as now:
         installation = set_up(scenario, hash_password(PASSWORD), now)
@@ -142,6 +145,7 @@ def judge_year(engine: Engine, seed: int, folder: Path, baseline: sweep.Reading 
     page_findings = sweep.sweep_pages(world, baseline or sweep.Reading())
     with world.app.app_context():
         open_records = checks.list_open_records()
+        money_findings += paper_council.list_harm() if world.scenario.on_paper else []
         batch_paths = checks.list_batch_paths()
         stuck = [finding.what for finding in check_stuck_records()]
         carried = checks.sum_closing_postings(world.scenario.start.year)["carried"]
