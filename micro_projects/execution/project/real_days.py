@@ -10,7 +10,6 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.execution.acceptance.models import CheckItem
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project import parties
-from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.task_actions import end_of
 from micro_projects.extensions import db
@@ -26,7 +25,7 @@ def validate_day(day: date | None, first: date, entered_at: datetime) -> datetim
     last = entered_at.astimezone(ZONE).date()
     if day is None or day == last:
         return None
-    require(first <= day < last, WRONG_DAY, first=to_date_argument(first), last=to_date_argument(last))
+    require(first <= day < last, WRONG_DAY, first=first, last=last)
     return end_of(day) - timedelta(seconds=1)
 
 

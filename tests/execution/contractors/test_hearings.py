@@ -77,6 +77,7 @@ def test_worker_enters_a_paper_suppliers_repair_with_its_real_day(paper: Works) 
     future = (paper.today() + timedelta(days=1)).isoformat()
     refused = visits.presses("worker1", page, "/answer", 422, text="已紧固", done_on=future)
     assert 'data-refusal="wrong_real_day"' in refused.html
+    assert re.search(r"日期须在[\d年月日]+至[\d年月日]+之间", refused.text)
     visits.presses("worker1", page, "/answer", text="已紧固", done_on=repaired_on.isoformat())
     public = visits.opens("", page)
     assert re.search("承接单位（.+代录）", public.text)
