@@ -100,6 +100,8 @@ def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None
         "api_v1.revoke_token",
         "conduct.report_post",
         "front.preferences",
+        "letters.dismiss_records",
+        "letters.dispute_record",
         "notices.cosign",
         "people.enter_sms_code",
         "people.request_sms_code",

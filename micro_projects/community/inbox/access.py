@@ -1,10 +1,12 @@
 """Permissions for notifications and following."""
 
-from micro_projects.web.access import SIGNED_IN
+from micro_projects.web.access import ANYONE, SIGNED_IN, role
 
 ACTS = {
     "letters.read": SIGNED_IN,
     "letters.mark_read": SIGNED_IN,
     "letters.follow": SIGNED_IN,
     "letters.unfollow": SIGNED_IN,
+    "letters.dispute": ANYONE,  # a signed-out phone or a voting code also proves whose record it is
+    "letters.answer_dispute": role("affairs", "district", "auditor"),
 }

@@ -43,7 +43,8 @@ def group_by_subject(rows: Sequence[InboxRow]) -> list[Group]:
     groups: dict[str, Group] = {}
     latest_texts: dict[str, str] = {}
     for row, topic in zip(rows, topics, strict=True):
-        group = groups.setdefault(topic, Group(headings.get(topic, "")))
+        is_own_record = "dispute" in row.facts  # later news must not fold it away
+        group = groups.setdefault(str(row.id) if is_own_record else topic, Group(headings.get(topic, "")))
         if (key := _build_repeat_key(row)) not in latest_texts:
             latest_texts[key] = format_message(_(row.msgid), row.facts, language())
         group.messages.setdefault((latest_texts[key], row.url), []).append(row)

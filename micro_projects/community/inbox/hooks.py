@@ -12,7 +12,10 @@ from sqlalchemy import func, literal, select
 
 from micro_projects.community.audit_trail import interested_parties
 from micro_projects.community.inbox import actions, milestones, queries
+from micro_projects.community.inbox.disputes import next_steps as dispute_steps
+from micro_projects.community.inbox.disputes.actions import ask_in_person
 from micro_projects.community.inbox.models import Notification
+from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.kernel.actor import UNREAD, Actor
 from micro_projects.kernel.refusal import N_
@@ -86,6 +89,8 @@ def select_unread_count(person_id: Any) -> Any:
 
 
 BINDINGS = (
+    people_hookspecs.inbox_unreachable.bind(ask_in_person),
+    next_step_hookspecs.list_next_steps.bind("own_disputes", dispute_steps.list_steps),
     people_hookspecs.resident_corrected.bind(notify_of_roll_correction),
     people_hookspecs.notify_people.bind(actions.send_notification),
     people_hookspecs.extend_sign_in_query.bind(select_unread_count),

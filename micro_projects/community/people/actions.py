@@ -35,6 +35,7 @@ from micro_projects.community.people.models import (
     RollEntry,
     SignInAttempt,
 )
+from micro_projects.community.people.own_records import mark_disputable, notify_of_ending
 from micro_projects.community.people.role_conflicts import SUPERVISES_ITSELF
 from micro_projects.community.people.roll.blind_index_rules import part_of
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
@@ -42,10 +43,14 @@ from micro_projects.community.people.vault import KEY_LOST, MASTER_VERSION
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.text import is_masked, public_name
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+_ROLE_ENDED = N_("%(name)s已登记您自%(day)s起不再担任%(role)s。")
+_RESET = N_("%(name)s重设了您的密码，原有的登录均已失效。如非您本人要求，请向居务监督委员会反映。")
 
 
 def _generate_random_base64(length: int) -> str:
@@ -229,6 +234,10 @@ def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
     force_password_reset(by, place, account, new_hash, now)
+    message = mark_disputable(
+        build_message(_RESET, name=by.name, alert=True), "account", place.id, by.person_id
+    )
+    hookspecs.notify_people.emit([account.person_id], message, "/account", now, at_once=True)
 
 
 def force_password_reset(
@@ -355,6 +364,9 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
         uncovered_day = office_queries.first_day_alone(holding, ends_on, before)
         require(uncovered_day is None, rules.LAST_ADMINISTRATOR, day=uncovered_day)
     end_role_holding(by, holding, on, now)
+    role = build_message(rules.ROLES[holding.role])
+    message = build_message(_ROLE_ENDED, name=by.name, day={"day": on.isoformat()}, role=role, alert=True)
+    notify_of_ending(by, holding.person_id, message, "role", place.id, now)
 
 
 def end_role_holding(by: Actor, holding: RoleHolding, on: date, now: datetime) -> None:

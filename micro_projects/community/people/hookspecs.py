@@ -83,6 +83,11 @@ def notify_people(
 
 
 @Event
+def inbox_unreachable(person_id: int, now: datetime, /) -> None:
+    """A person who may have been told of a loss of office or of their roll entry cannot sign in to read it."""
+
+
+@Event
 def roll_created(place: Place, added: int, now: datetime, /) -> None:
     """Announce that an import changed who is on a community's roll, with `added` new residents."""
 

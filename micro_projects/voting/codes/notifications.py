@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round
@@ -33,7 +34,7 @@ def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
     text = PRINTED_HOME if round_.unit == "household" else PRINTED
     send_notification(
         people,
-        build_message(text, round=round_.code, alert=True),
+        mark_disputable(build_message(text, round=round_.code, alert=True), "ballot", round_.place_id),
         f"/rounds/{round_.code}",
         now,
         at_once=True,
@@ -43,9 +44,10 @@ def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
 def checked_in(people: Sequence[int], round_: Round, shift: BoothShift, now: datetime) -> None:
     """Notify the voter, or the whole household, of a check-in at a booth."""
     text = CHECKED_IN_HOME if round_.unit == "household" else CHECKED_IN
+    message = build_message(text, venue=shift.venue, round=round_.code, alert=True)
     send_notification(
         people,
-        build_message(text, venue=shift.venue, round=round_.code, alert=True),
+        mark_disputable(message, "ballot", round_.place_id),
         f"/rounds/{round_.code}",
         now,
         at_once=True,

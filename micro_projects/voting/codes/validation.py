@@ -9,8 +9,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
+from micro_projects.community.inbox.disputes.readers import admit_letter_holder
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.codes import actions
@@ -34,6 +37,10 @@ def letter(typed: str, address: str) -> VotingCode:
         raise _record_failed_attempt(
             {f"letter|{address}": code_rules.LETTER_TRIES, "letter": code_rules.ALL_TRIES}
         )
+    # Before the refusals: a new letter or a paper ballot is exactly what its voter must hear of.
+    admit_letter_holder(
+        db.session.get_one(RollEntry, row.entry_id).person_id, queries.by_id(row.round_id).code
+    )
     require(row.cancelled_at is None, code_rules.CANCELLED)
     _require_can_vote(row.round_id, row.entry_id)
     return row

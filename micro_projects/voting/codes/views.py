@@ -8,6 +8,7 @@ from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
+from micro_projects.community.inbox.disputes.readers import forget_letter_holder
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.voting.ballots import pages as ballot_pages
@@ -41,6 +42,7 @@ def code_start() -> ResponseReturnValue:
 
     The letter's QR code passes the code in the URL fragment, which is not sent to the server.
     """
+    forget_letter_holder()
     return _render_code_form(LetterCode(formdata=None))
 
 
@@ -48,6 +50,7 @@ def code_start() -> ResponseReturnValue:
 @allow("ballot.cast_by_code")
 def code_typed() -> ResponseReturnValue:
     """Check a typed letter code: redirect to the ballot if it is valid, else redisplay it with the error."""
+    forget_letter_holder()
     form = LetterCode()
     if not form.validate():
         return _render_code_form(form, 422)

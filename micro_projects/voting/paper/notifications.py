@@ -6,17 +6,18 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.i18n.messages import build_message
 
 HANDED_IN = N_(
-    "%(round)s：窗口已登记您的纸质选票，此前的网上选票（如有）已作废。如您未交过纸质选票，请立即到社区服务窗口核对。"
+    "%(round)s：窗口已登记您的纸质选票，此前的网上选票（如有）已作废。如您未交过纸质选票，请向居务监督委员会反映。"
 )
 
 HANDED_IN_HOME = N_(
     "%(round)s：窗口已登记您家的纸质选票，此前的网上选票（如有）已作废。如您家未交过纸质选票，"
-    "请立即到社区服务窗口核对。"
+    "请向居务监督委员会反映。"
 )
 
 
@@ -25,7 +26,7 @@ def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:
     text = HANDED_IN_HOME if round_.unit == "household" else HANDED_IN
     send_notification(
         people,
-        build_message(text, round=round_.code, alert=True),
+        mark_disputable(build_message(text, round=round_.code, alert=True), "ballot", round_.place_id),
         f"/rounds/{round_.code}/recorded",
         now,
         at_once=True,

@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.reconciliation import queries as reconciliation_queries
-from micro_projects.voting.results import background, files, notice_queries
+from micro_projects.voting.results import background, files, notice_queries, roll_changes
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
@@ -25,6 +25,7 @@ from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
 
 bp.add_app_template_global(background.describe_backgrounds)
+bp.add_app_template_global(roll_changes.load_roll_changes)
 
 
 @bp.get("/rounds/<code>/result")

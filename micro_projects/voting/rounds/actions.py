@@ -32,6 +32,7 @@ from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
 from micro_projects.voting.rounds.outage_extension import after_outages
 from micro_projects.voting.rounds.queries import NOBODY, CastingRound
+from micro_projects.voting.rounds.replacements import notify_of_replacement
 from micro_projects.voting.rounds.roots import Roots, refresh_roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.voting.trustees import queries as trustee_queries
@@ -63,6 +64,7 @@ def cast(
     voter_status = queries.get_voter_status(round_.id, by.id)
     sealed = casting.seal(round_, voter_status, channel="web", ballot=ballot, word=word, now=now, sheet=sheet)
     casting.write([sealed])
+    notify_of_replacement(round_, voter_status, "web", now, by.id)
     audit_trail.write_at_once([(by, "ballot.cast", round_.ref)], now)
     return sealed.receipt
 
@@ -113,6 +115,7 @@ def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.R
         except Refused as refused:
             results.append(refused)
         else:
+            notify_of_replacement(round_, voter_status, "web", now, submission.by.id)
             results.append(sealed[-1].receipt)
             audit_entries.append((submission.by, "ballot.cast", round_.ref))
     if sealed:

@@ -25,6 +25,7 @@ from micro_projects.voting.rounds import ballot_rules, queries, receipts, record
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
 from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.voting.rounds.queries import CastingRound, VoterStatus
+from micro_projects.voting.rounds.replacements import notify_of_replacement
 
 
 def put_ballot(
@@ -42,10 +43,10 @@ def put_ballot(
     `word` is the voter's check word, which prevents showing two voters the same record. `sheet` is the review
     page's token: submitting that page twice gives the same receipt.
     """
-    sealed = seal(
-        round_, queries.get_entry_status(round_.id, entry_id), channel, ballot, word, now, sheet=sheet
-    )
+    before = queries.get_entry_status(round_.id, entry_id)
+    sealed = seal(round_, before, channel, ballot, word, now, sheet=sheet)
     write([sealed])
+    notify_of_replacement(round_, before, channel, now)
     return sealed.receipt
 
 

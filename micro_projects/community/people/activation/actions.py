@@ -17,6 +17,7 @@ from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.notifications import RENEWED
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -123,9 +124,8 @@ def activate(
                 by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
             )
         url = url_for("people.account")
-        people_hookspecs.notify_people.emit(
-            [slip.person_id], build_message(RENEWED, alert=True), url, now, at_once=True
-        )
+        message = mark_disputable(build_message(RENEWED, alert=True), "account", place.id, slip.issued_by)
+        people_hookspecs.notify_people.emit([slip.person_id], message, url, now, at_once=True)
         people_hookspecs.account_activated.emit(slip.person_id, now)
         return account
     facts = {"origin": origin} if origin else {}

@@ -11,7 +11,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import revocation
-from micro_projects.community.people.activation.queries import administered
+from micro_projects.community.people.activation.queries import administered, logins
 from micro_projects.community.people.data_retention import rules
 from micro_projects.community.people.data_retention.queries import is_gone
 from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret, RollEntry
@@ -65,6 +65,8 @@ def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> 
 
 def close_account_unchecked(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """Close someone's account and audit it, without checks; also used when the deceased are removed from the roll."""
+    if logins([person_id]):
+        people_hookspecs.inbox_unreachable.emit(person_id, now)
     _clear_account_access(person_id, now)
     audit_trail.write_audit_entry(
         by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id

@@ -18,6 +18,7 @@ from micro_projects.community.people.activation import actions as activation_act
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
@@ -34,7 +35,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 _RECOVERED = N_(
-    "您的账号已在一部手机上找回，原有的登录和密码均已失效。请查看此前以您的名义办理的事项；如非本人申请，请立即联系社区。"
+    "您的账号已在一部手机上找回，原有的登录和密码均已失效。持该手机的人可以用您的名义投票、改票。如非本人申请，请向居务监督委员会反映。"
 )
 
 
@@ -195,7 +196,7 @@ def _admit(
     else:
         application.epoch = open_without_password(person_id, now).epoch
     if application.way == "recovered" and application.epoch is not None:
-        message = build_message(_RECOVERED, alert=True)
+        message = mark_disputable(build_message(_RECOVERED, alert=True), "account", place.id, by.id)
         review_url = url_for("counter.review_own_actions")
         people_hookspecs.notify_people.emit([person_id], message, review_url, now, at_once=True)
     application.person_id = person_id

@@ -14,6 +14,7 @@ from micro_projects.community.people.data_retention.actions import close_account
 from micro_projects.community.people.deaths.actions import report_death
 from micro_projects.community.people.deaths.queries import list_remaining_terms, load_deceased
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.own_records import notify_of_removal
 from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
 from micro_projects.community.places.models import Place
@@ -21,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
 
 
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
@@ -40,6 +42,8 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
     require(changed, rules.REMOVED_ALREADY)
     blind_index.forget([entry.id])
     audit_trail.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
+    told_reason = build_message(reason) if reason in REASONS else reason
+    notify_of_removal(by, [entry.person_id], place.id, told_reason, now)
     if not DIED.fullmatch(reason) or load_deceased([entry.person_id]):
         return
     if list_remaining_terms(entry.person_id, now):

@@ -1,9 +1,9 @@
-"""Find residents by name, so that their flats can be compared (`flat_rules.py`)."""
+"""Find residents by name, so that their flats can be compared (`flat_rules.py`), or by flat."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from itertools import chain
 from typing import NamedTuple
 
@@ -52,3 +52,12 @@ def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[
         if name := stored_names.get(entry.person_id):
             by_name[simplify_name(name)].append(Namesake(entry, entry.person_id, name, entry.household))
     return {name: by_name[simplify_name(name)] for name in names}
+
+
+def list_housemates(person_id: int) -> Sequence[RollEntry]:
+    """Return the entries at a resident's flat, their own included, oldest first; none if they have no flat."""
+    entry = queries.entry_of(person_id)
+    if entry is None or not entry.household:
+        return []
+    query = select(RollEntry).filter_by(place_id=entry.place_id, household=entry.household, removed_at=None)
+    return db.session.scalars(query.order_by(RollEntry.added_at, RollEntry.id)).all()

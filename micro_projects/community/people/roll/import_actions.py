@@ -16,6 +16,7 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
+from micro_projects.community.people.own_records import notify_of_removal
 from micro_projects.community.people.roll import (
     blind_index,
     change_detection,
@@ -91,14 +92,19 @@ def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
 
 
 def _remove_entries(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
-    """Mark these roll entries as removed for `reason`, and audit each."""
+    """Mark these roll entries as removed for `reason`, audit each and tell the residents."""
     for ids in _split_into_batches(entries):
         removal = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
         removal = removal.values(removed_at=now, removed_reason=reason)
-        rows = sorted(db.session.execute(removal.returning(RollEntry.id, RollEntry.place_id)))
-        _insert_audit_entries(
-            by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now
+        rows = sorted(
+            db.session.execute(removal.returning(RollEntry.id, RollEntry.place_id, RollEntry.person_id))
         )
+        _insert_audit_entries(
+            by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place, _ in rows), now
+        )
+        for place_id in {row.place_id for row in rows}:
+            person_ids = [row.person_id for row in rows if row.place_id == place_id]
+            notify_of_removal(by, person_ids, place_id, build_message(reason), now)
 
 
 def _restore_entries(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> None:

@@ -10,6 +10,7 @@ from micro_projects.web.access import Limit
 _TAKING_PART = frozenset(
     {
         *("people.sign_in", "people.sign_out", "people.activate", "people.register", "people.accept_policy"),
+        "letters.dispute",
         *("front.read", "front.preferences", "site.read", "cycle.read", "notice.read", "places.map"),
         *("proposal.read", "proposal.second", "proposal.read_draft", "proposal.draft", "proposal.edit"),
         *("proposal.show_similar", "proposal.set_point", "proposal.add_photo", "proposal.remove_photo"),

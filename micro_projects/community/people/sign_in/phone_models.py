@@ -19,3 +19,5 @@ class PhoneSignIn(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     epoch: Mapped[int]
     """The row counts only while this is the account's session version."""
+    told_up_to: Mapped[int] = mapped_column(default=0, server_default="0")
+    """The id of the last notification that was dismissed on this phone."""

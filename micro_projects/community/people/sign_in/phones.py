@@ -39,6 +39,7 @@ class Member:
     flat: tuple[int, str] | None
     has_password: bool
     awaits_activation: bool
+    told_up_to: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +49,8 @@ class Phone:
     key: bytes = b""
     members: tuple[Member, ...] = ()
     last: Member | None = None
+    former: tuple[Member, ...] = ()
+    """Those whose sign-in has ended, or who have left the household."""
 
     @property
     def is_shared(self) -> bool:
@@ -109,14 +112,17 @@ def _query_phone(tokens: tuple[str, ...]) -> Phone:
             flat=(row.place_id, row.household) if row.household else None,
             has_password=row.password_hash not in ("", NO_PASSWORD),
             awaits_activation=not row.password_hash,
+            told_up_to=row.told_up_to,
         )
         for row in rows
     ]
     live = [member for member in everybody if not member.is_ended]
+    members = tuple(member for member in live if _may_share(live[0], member.person_id, member.flat))
     return Phone(
         rows[0].phone if rows else b"",
-        tuple(member for member in live if _may_share(live[0], member.person_id, member.flat)),
+        members,
         next((member for member in everybody if member.token == tokens[0]), None),
+        tuple(member for member in everybody if member not in members),
     )
 
 
@@ -189,6 +195,11 @@ def renew_cookie() -> None:
     cookie = remembered_phone.read_tokens()
     if cookie and now() - cookie.renewed_at >= _RENEWED_AFTER:
         remembered_phone.store_tokens(cookie.tokens, now())
+
+
+def mark_told(letter_id: int) -> None:
+    """Record that this phone has shown its people's notifications up to this one, in the caller's transaction."""
+    db.session.execute(update(PhoneSignIn).filter_by(phone=load_phone().key).values(told_up_to=letter_id))
 
 
 def end_tokens(person_id: int) -> None:

@@ -17,6 +17,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record, rotation
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
+from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules, state
@@ -435,7 +436,7 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
 
 
 def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
-    """Finalise a session's minutes with the state transition `act`: publish them in full, notify attendees and emit
+    """Finalise a session's minutes with the state transition `act`: publish them in full, notify members and emit
     `minutes_finalized`, which the public notice of the deliberation waits for.
     """
     minutes.stood_at = now
@@ -468,12 +469,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
     )
     accepted = [correction.row.text_told for correction in corrections if correction.row.state == "accepted"]
     show_page("session.minutes", lambda: build_minutes_page(session, minutes, accepted))
-    inbox.send_notification(
-        session_state.came,
-        build_message(notifications.MINUTES_STOOD, session=session.code),
-        f"/sessions/{session.code}/minutes",
-        now,
-    )
+    notify_members(session_state, now)
     discussion_hookspecs.minutes_finalized.emit(session, decided, by, now)
 
 

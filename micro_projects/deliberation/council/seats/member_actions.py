@@ -13,6 +13,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.own_records import notify_of_ending
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
@@ -40,6 +41,7 @@ LEFT = {
     "off_roll": N_("居民议事会第%(number)d席（%(seat)s）成员%(name)s已不在本社区名册上，离任。"),
     "deceased": N_("居民议事会第%(number)d席（%(seat)s）成员%(name)s去世，席位空缺。"),
 }
+_TELL_LEFT = N_("%(name)s已登记您自%(day)s起不再担任议事会成员。登记的原因：%(reason)s")
 
 
 def add_member(
@@ -127,6 +129,9 @@ def end_member(
         entry = people_queries.entry_of(person_id)
         require(entry is None or entry.place_id != place.id, rules.NOT_OFF_ROLL)
     _end_term(by, place, person_id, on, why, now)
+    reason = build_message(rules.LEFT[why])
+    message = build_message(_TELL_LEFT, name=by.name, day={"day": on.isoformat()}, reason=reason, alert=True)
+    notify_of_ending(by, person_id, message, "seat", place.id, now)
 
 
 def resign(by: Actor, place: Place, on: date, now: datetime) -> None:

@@ -113,6 +113,8 @@ WORDS = deliberation.WORDS | {
     "funds.cut": N_("资金调减"),
     "funds.top_up": N_("追加拨款入账"),
     "inspection.record": N_("记录现场查看情况"),
+    "letters.answer_dispute": N_("答复对记录的反映"),
+    "letters.dispute": N_("声明记录不实"),
     "letters.follow": N_("关注"),
     "letters.unfollow": N_("停止关注"),
     "log.rotate": N_("更换日志签名密钥"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -12,6 +13,7 @@ from builders.phones import admit_phone, close_browser, open_with_cookie, read_c
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.data_retention.actions import close_account, forget_person
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.people.sign_in import phone_limits, resident_actions
 from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_views import remember_resident
@@ -133,7 +135,7 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
             actions.add_role_holding(CLOCK_ACTOR, place.id, family[0], "admin", at.date(), None, at)
     assert list_open_pages(inside, phone) <= {
         *("people.account", "people.roll_check", "site.accept_policy"),
-        *("voting.mine", "proposals.similar", "counter.review_own_actions"),
+        *("voting.mine", "proposals.similar", "counter.review_own_actions", "letters.dispute_flat"),
     }
     assert phone.post("/account").status_code == 403
     assert find_reader(phone, "/matters/follow") is None
@@ -264,3 +266,15 @@ def test_form_of_an_ended_password_session_is_not_sent_as_the_phones_resident(in
         resident_actions.end_sign_ins(queries.account("resident09"))
     assert phone.post("/account/sign-ins/end").location.startswith("/sign-in")
     assert find_user(phone) == family[0]
+
+
+def test_shared_phone_is_told_of_a_housemates_removal_but_staff_who_borrow_it_are_not(inside, family):
+    phone = admit_phone(inside, *family[:3])
+    with begin_write() as at:
+        worker = queries.actor(queries.account("worker1").person_id, at)
+        remove_from_roll(worker, place_queries.community("FT-LH"), queries.entry_of(family[1]), "搬走了", at)
+    home = phone.get("/").text
+    assert "登记的原因：搬走了" in home
+    assert "已交核查" in phone.post(re.search(r"/letters/\d+/dispute", home)[0], follow_redirects=True).text
+    sign_in(phone, "worker1")
+    assert "搬走了" not in phone.get("/").text + phone.get("/letters/own").text

@@ -164,3 +164,22 @@ def test_chair_checks_the_forgotten_box_during_a_meeting_on_screen(batch):
     council.tick()
     council.open_item()
     assert council.item(1).state == "open"
+
+
+def test_members_are_told_their_own_vote_and_dispute_a_paper_record_with_one_button(batch):
+    meeting = Meeting(batch)
+    batch.clear_notice(meeting.proposal, "D2")
+    batch.go_to(meeting.announced + 2 * HOUR)
+    meeting.enter(meeting.announced, box_empty="y")
+    meeting.confirm()
+    attendee = Person(batch.app, "council03")
+    letters = attendee.open("/letters").text
+    assert "记录您到会。您对第1项" in letters
+    assert "的表决：赞成。" in letters
+    attendee.press("/letters", "这不属实，我要反映")
+    assert "session.decide_dispute" in meeting.list_steps("officer")
+    absentee = Person(batch.app, "council20")
+    assert "记录您缺席" in absentee.open("/letters").text
+    absentee.press("/letters", "这不属实，我要反映")
+    assert "dispute.answer" in meeting.list_steps("affairs")
+    assert "dispute.answer" not in meeting.list_steps("moderator")

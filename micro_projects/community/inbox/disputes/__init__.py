@@ -1,0 +1,1 @@
+"""Disputes of what a notification says was recorded in its reader's name."""

@@ -1,0 +1,102 @@
+"""Dispute what was recorded in one's name, and answer the dispute. Neither changes the record."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.inbox.disputes import queries, rules
+from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.queries import OwnRecord
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.actions import require_own_password
+from micro_projects.community.people.own_records import mark_disputable
+from micro_projects.community.people.roll.flat_queries import list_housemates
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.web.access import NOT_ON_ROLL, permit
+from micro_projects.web.i18n.messages import build_message
+
+_TO_EXAMINE = N_("有一项以居民或成员名义所作的记录需要您向本人核实，请在%(due)s前答复。")
+_ANSWERED = N_("您反映的“%(what)s”已有答复：%(outcome)s。")
+_FLAT = N_("名册中%(flat)s登记有%(count)d位成年人。")
+DISPUTER = Actor(None, "居民")  # zh only
+"""The audit trail names nobody, because a dispute can show who voted."""
+
+
+def dispute_record(by: Actor, record: OwnRecord, now: datetime, *, is_unreached: bool = False) -> None:
+    """Put a record to its examiners, once. The caller has checked that it is the reader's."""
+    permit(by, "letters.dispute", 0, "")
+    if record.dispute or record.kind not in rules.KINDS:
+        return
+    dispute = OwnDispute(
+        letter_id=record.letter.id,
+        person_id=record.letter.person_id,
+        place_id=record.facts["place_id"],
+        recorder_id=record.facts["recorder_id"] or None,
+        kind=record.kind,
+        is_unreached=is_unreached,
+        at=now,
+        due_at=place_queries.due_after(now, rules.ANSWER_DAYS),
+    )
+    db.session.add(dispute)
+    db.session.flush()
+    audit_trail.write_audit_entry(by, "letters.dispute", None, now, place=dispute.place_id)
+    message = build_message(_TO_EXAMINE, due=dispute.due_at)
+    send_notification(_list_examiners(dispute, now), message, f"/disputes/{dispute.id}", now)
+
+
+def dispute_flat(by: Actor, now: datetime) -> None:
+    """Dispute how many adults are listed at the actor's flat, unless their last such dispute is still open."""
+    permit(by, "people.roll_check", 0, "")
+    entry = require_found(people_queries.entry_of(by.id), NOT_ON_ROLL)
+    if db.session.scalar(select(OwnDispute.id).filter_by(person_id=by.id, kind="flat", answered_at=None)):
+        return
+    message = build_message(_FLAT, flat=entry.household, count=len(list_housemates(by.id)))
+    send_notification([by.id], mark_disputable(message, "flat", entry.place_id), "/letters/own", now)
+    dispute_record(DISPUTER, queries.list_records(Notification.person_id == by.id)[0], now)
+
+
+def ask_in_person(person_id: int, now: datetime) -> None:
+    """Have the examiners ask somebody who cannot sign in about the loss of their seat, role or roll entry."""
+    for record in queries.list_recent_records(Notification.person_id == person_id, now):
+        if record.kind in rules.ENDINGS:
+            dispute_record(DISPUTER, record, now, is_unreached=True)
+
+
+def require_examiner(by: Actor, dispute: OwnDispute, now: datetime) -> None:
+    """Raise `Refused` unless the actor examines this dispute, or answered it."""
+    permit(by, "letters.answer_dispute", dispute.place_id, db.session.get_one(Place, dispute.place_id).path)
+    require(by.id == dispute.answered_by or by.id in _list_examiners(dispute, now, by), rules.NOT_EXAMINER)
+
+
+def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, now: datetime) -> None:
+    """Record what the examiner found, and tell the person."""
+    require_examiner(by, dispute, now)
+    require_own_password(by, now)
+    require(dispute.answered_at is None, rules.ANSWERED)
+    dispute.outcome = outcome
+    dispute.answer = answer
+    dispute.answered_by = by.id
+    dispute.answered_at = now
+    audit_trail.write_audit_entry(
+        by, "letters.answer_dispute", None, now, place=dispute.place_id, outcome=outcome
+    )
+    what = build_message(rules.KINDS[dispute.kind])
+    message = build_message(_ANSWERED, what=what, outcome=build_message(rules.OUTCOMES[outcome]))
+    if not dispute.is_unreached:
+        message = mark_disputable(message, rules.ANSWER, dispute.place_id)
+        send_notification([dispute.person_id], message, "/letters/own", now)
+
+
+def _list_examiners(dispute: OwnDispute, now: datetime, viewer: Actor | None = None) -> frozenset[int]:
+    place = db.session.get_one(Place, dispute.place_id)
+    return queries.find_examiners(Scope({place.id: place.path}, now, viewer), dispute)[1]

@@ -1,0 +1,151 @@
+"""A standalone council's people are told what is recorded in their name, and can dispute it."""
+
+import re
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import select
+
+from builders import joining
+from builders.sole_community import PLACE, activate, run_wizard
+from micro_projects.community.audit_trail.models import AuditEntry
+from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Person, RoleHolding, RollEntry
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.web.transactions import begin_write
+from support.client import read_refusal
+
+BANNER = "data-own-record"
+
+
+@pytest.fixture
+def admin(app, clock, inside):
+    browser = run_wizard(app)
+    clock.forward(timedelta(minutes=1))
+    return browser
+
+
+def find_person(name):
+    db.session.rollback()
+    return db.session.scalars(select(Person).where(Person.public_name == name)).one()
+
+
+def list_examiners(clock):
+    """Return, for each open dispute, the names of those who have its task."""
+    db.session.rollback()
+    steps = collect_steps(build_area_scope("", clock.now()), ["own_disputes"])
+    return [sorted(people_queries.names(list(step.people)).values()) for step in steps]
+
+
+def open_task(browser):
+    return browser.get(re.search(r"/disputes/\d+", browser.get("/desk").text)[0])
+
+
+def resign(admin, clock, name):
+    path = f"/c/{PLACE}/council/{find_person(name).token}/end"
+    admin.submit(path, why="resigned", on=f"{clock.now() + timedelta(days=2):%Y-%m-%d}")
+
+
+def remove(admin, flat, reason):
+    db.session.rollback()
+    code = db.session.scalars(
+        select(RollEntry.code).filter_by(household=flat).order_by(-RollEntry.id)
+    ).first()
+    admin.submit(f"/c/{PLACE}/roll/{code}", "/remove", reason=reason)
+
+
+def test_resigned_member_disputes_to_the_reviewer_whose_answer_restores_nothing(app, admin, clock):
+    member = activate(app, "林二")
+    reviewer = activate(app, "钱复")
+    resign(admin, clock, "林二")
+    inbox = member.get("/letters")
+    assert "陈一已登记您自3月4日" in inbox.text.replace("2026年", "")
+    assert "本人辞任" in inbox.text
+    assert "已交核查" in member.submit(inbox, "/dispute").text
+    member.submit(inbox, "/dispute")
+    assert list_examiners(clock) == [["钱复"]]
+    task = open_task(reviewer)
+    assert admin.client.get(task.path).status_code == 403
+    assert read_refusal(activate(app, "李监").client.get(task.path).text) == "not_examiner"
+    reviewer.submit(task, outcome="upheld", answer="本人<b>未</b>辞任")
+    assert "本人&lt;b&gt;未&lt;/b&gt;辞任" in member.get("/letters").text
+    assert list_examiners(clock) == []
+    assert (
+        db.session.scalars(select(RoleHolding.until_on).filter_by(person_id=find_person("林二").id)).one().day
+        == 4
+    )
+    assert db.session.scalars(select(AuditEntry.person_id).filter_by(act="letters.dispute")).all() == [None]
+
+
+def test_member_who_cannot_sign_in_is_asked_in_person(app, admin, clock):
+    reviewer = activate(app, "钱复")
+    resign(admin, clock, "黄三")
+    task = open_task(reviewer)
+    assert "无法登录" in task.text
+    assert "黄三" in task.text
+
+
+def test_reviewer_whose_role_was_ended_is_heard_by_the_affairs_supervisor(app, admin, clock):
+    reviewer = activate(app, "钱复")
+    activate(app, "李监")
+    holding = db.session.scalars(select(RoleHolding).filter_by(role="district")).one()
+    by = people_queries.actor(find_person("陈一").id, clock.now())
+    with begin_write() as now:
+        place = db.session.get_one(Place, holding.place_id)
+        people_actions.end_role(by, place, holding, now.date() + timedelta(days=9), now)
+    assert "不再担任复核人" in reviewer.get("/letters").text
+    reviewer.submit("/letters", "/dispute")
+    assert list_examiners(clock) == [["李监"]]
+
+
+def test_phone_signed_out_by_a_recovery_disputes_it_whatever_the_new_holder_reads(app, admin, clock):
+    supervisor = activate(app, "李监")
+    phone = joining.admit(app, admin, "郑桂英", "5栋501")
+    impostor, line = joining.apply(app, "郑桂英", "5栋501")
+    joining.confirm_one(admin, line)
+    impostor.get("/join/status")
+    impostor.submit("/letters", "/letters/read")
+    impostor.submit("/", "/seen")
+    home = phone.get("/")
+    assert "可以用您的名义投票" in home.text
+    phone.submit(home, "/dispute")
+    assert list_examiners(clock) == [["李监"]]
+    assert BANNER not in phone.submit(home, "/seen").text
+    supervisor.submit(open_task(supervisor), outcome="upheld", answer="已上门核实")
+    assert "已有答复" in phone.get("/").text
+    assert "已上门核实" in phone.get("/letters/own").text
+
+
+def test_stranger_neither_reads_nor_disputes_a_record(app, admin, clock, client):
+    phone = joining.admit(app, admin, "郑桂英", "5栋501")
+    remove(admin, "5栋501", "迁出本社区")
+    page = phone.get("/letters/own")
+    assert "移出名册，您不能" in page.text
+    assert "移出名册，您不能" not in admin.get("/letters/own").text
+    assert client.post(page.form("/dispute").action).refusal == "no_letter"
+    assert db.session.scalars(select(OwnDispute)).all() == []
+
+
+def test_resident_removed_as_dead_loses_the_account_so_the_reviewer_asks(app, admin, clock):
+    activate(app, "钱复")
+    joining.admit(app, admin, "郑桂英", "5栋501")
+    remove(admin, "5栋501", "去世")
+    assert list_examiners(clock) == [["钱复"]]
+
+
+def test_resident_sees_how_many_are_listed_at_their_flat_but_not_who(app, admin, clock):
+    supervisor = activate(app, "李监")
+    joining.import_list(admin, [("郑桂英", "5栋501"), ("冯小虚", "5栋501"), ("何邻", "5栋502")])
+    phone = joining.admit(app, admin, "郑桂英", "5栋501")
+    page = phone.get("/roll")
+    assert "您家登记有 2 位成年人" in page.text
+    assert "另一位" in page.text
+    assert "冯" not in page.text
+    phone.submit(page, "/roll/dispute")
+    phone.submit("/roll", "/roll/dispute")
+    assert list_examiners(clock) == [["李监"]]
+    assert "冯小虚" in open_task(supervisor).text
