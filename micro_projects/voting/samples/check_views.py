@@ -50,6 +50,7 @@ def check_vote(code: str) -> ResponseReturnValue:
             title=pages.title_of(round_),
             crumbs=pages.breadcrumbs(round_),
             check=check,
+            is_awaited=check.is_awaited(now()),
             voters=voters,
             apart=sample_queries.living_apart(check.sample),
             replaced=provenance.list_replaced_voters(round_),
