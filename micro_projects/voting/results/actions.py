@@ -36,6 +36,7 @@ from micro_projects.voting.freezing.queries import (
 from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.results import files
+from micro_projects.voting.results.roll_changes import load_roll_changes
 from micro_projects.voting.rounds import announcements, enrolment, notifications, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
@@ -400,7 +401,8 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     if check := find_check(round_):
         rule["vote_check"] = check.outcome
-    return ({} if round_.ballots is None else rule) | {
+    vote_facts = {} if round_.ballots is None else rule | _build_roll_facts(round_)
+    return vote_facts | {
         "differences": [reconciliation_rules.figures(line) for line in discrepancies],
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
@@ -424,6 +426,18 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
             | _build_reduction_facts(line)
             for line in lines
         ],
+    }
+
+
+def _build_roll_facts(round_: Round) -> dict[str, int]:
+    """Return how the roll changed before a residents' vote, and the recoveries during it."""
+    changes = load_roll_changes(round_)
+    if changes is None:
+        return {}
+    return {
+        "roll_added": changes.added.total,
+        "roll_recovered": changes.recovered,
+        "roll_removed": changes.removed.total,
     }
 
 
