@@ -103,6 +103,10 @@ def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, 
     ends_at = notice.ends_at
     batch.go_to(ends_at - timedelta(hours=5))
     mark_absent(forms, batch, 2)
+    told = [
+        login for login in ("council02", "council03") if "记录您缺席" in forms.read("/letters", login).text
+    ]
+    assert told == ["council02"]
     assert "赞成10、反对6" in forms.read(f"/notices/{notice.code}").text
     assert notice.ends_at == ends_at
     assert ",10,6,0," in forms.download("/open-data/FT-LH/2026/proposals.csv")

@@ -15,6 +15,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.council.minutes import actions, rules, sentence_templates
+from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import repeat_votes
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
@@ -265,9 +266,13 @@ class _SessionRecord(Correctable):
         }
         return list_recounted_notices(self.code, counts)
 
-    def _tell_members(self, now: datetime) -> None:
+    def _tell_members(self, edit: Edit, now: datetime) -> None:
+        """Tell everybody. Those whose attendance or vote changed get their new record, which they can dispute."""
         message = build_message(TELL_MEMBER, session=self.code)
         inbox.send_notification(self._state.named, message, f"/corrections/{self.code}", now)
+        concerned = {int(name.rpartition(":")[2]) for name in edit.values if ":" in name}
+        if concerned and self.minutes.stood_at:  # otherwise the final minutes tell them
+            notify_members(self._state, now, only=concerned, recorder_id=edit.requester.id)
 
 
 def _read_figures(motion: Motion) -> dict[str, int]:
@@ -295,7 +300,7 @@ class MinutesText(_SessionRecord):
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Tell the members; the minutes read their corrections from the log."""
-        self._tell_members(now)
+        self._tell_members(edit, now)
 
 
 class AttendanceList(_SessionRecord):
@@ -346,7 +351,7 @@ class AttendanceList(_SessionRecord):
         self._store_counts(edit)
         if fallen:
             repeat_votes.send_to_new_vote(by, self.session, fallen, now)
-        self._tell_members(now)
+        self._tell_members(edit, now)
 
     def _list_fallen(self, edit: Edit) -> list[Motion]:
         """Return the deciding motions of the items in which a vote would not stand with these attendees."""
@@ -395,7 +400,7 @@ class _NamedVotes(_SessionRecord):
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Count again, and tell the members."""
         self._store_counts(edit)
-        self._tell_members(now)
+        self._tell_members(edit, now)
 
 
 @dataclass
@@ -424,7 +429,7 @@ class SignedScan(_SessionRecord):
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Replace the scan and tell the members."""
         self.paper.scan_id = edit.values["scan"]
-        self._tell_members(now)
+        self._tell_members(edit, now)
 
 
 class _SessionNote(Note):

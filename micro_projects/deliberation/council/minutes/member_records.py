@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from datetime import datetime
 
 from micro_projects.community.inbox.actions import batch_notifications, send_notification
@@ -21,20 +22,22 @@ _VOTE = N_("您对第%(number)d项“%(title)s”的表决：%(choice)s。")
 _OTHER_VOTE = N_("您对第%(number)d项的动议“%(text)s”的表决：%(choice)s。")
 
 
-def notify_members(state: SessionState, now: datetime) -> None:
-    """Send each member their own record. Whoever may dispute a paper record does so in its own procedure."""
+def notify_members(
+    state: SessionState, now: datetime, *, only: Collection[int] = (), recorder_id: int | None = None
+) -> None:
+    """Send each member, or `only` these, their own record. A paper record is disputed in its own procedure."""
     session = state.session
     record = find_record(session.id)
     day = {"day": (session.opened_at or session.starts_at).isoformat()}
     attendee_ids = state.load_attendees()
     with batch_notifications():
-        for person_id in sorted({*state.named, *attendee_ids}):
+        for person_id in sorted(only or {*state.named, *attendee_ids}):
             votes = [vote for motion in state.motions if (vote := _describe_vote(state, motion, person_id))]
             paper = session.code if may_dispute(session, record, person_id) else ""
             message = build_message(
                 _PRESENT if person_id in attendee_ids else _ABSENT, day=day, votes=votes, paper=paper
             )
-            message = mark_disputable(message, "meeting", session.place_id, session.chair_id)
+            message = mark_disputable(message, "meeting", session.place_id, recorder_id or session.chair_id)
             send_notification([person_id], message, f"/sessions/{session.code}/minutes", now)
 
 
