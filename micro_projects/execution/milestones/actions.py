@@ -136,7 +136,9 @@ def _find_real_day(
 ) -> datetime | None:
     """Return the end of a delivery's real day, unless that is today. Rework never predates what was returned."""
     returned_at = milestone.completed_at
-    first = returned_at.astimezone(ZONE).date() if returned_at else contract.signed_on
+    first = (
+        returned_at.astimezone(ZONE).date() if returned_at else min(contract.signed_on, contract.starts_on)
+    )
     last_line = max((line.delivered_on for line in lines), default=None)
     if last_line and last_line <= now.astimezone(ZONE).date() and (not returned_at or last_line > first):
         first = last_line

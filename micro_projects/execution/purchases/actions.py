@@ -44,6 +44,7 @@ from micro_projects.execution.project.machine import MACHINE, PAYMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.real_days import validate_day
 from micro_projects.execution.project.rules import needs_council_approval
 from micro_projects.execution.purchases import (
     early_spending,
@@ -96,6 +97,8 @@ class Purchase:
     receipts: Sequence[Receipt]
     feedback: Feedback | None = None
     payee: rules.Payee | None = None
+    done_on: date | None = None
+    """The real day of a repair."""
 
 
 def can_purchase(project: Project) -> bool:
@@ -155,6 +158,8 @@ def record_purchase(
     require_unblocked(project, "purchase")
     require(parties.supervisors(project) - with_households([by.id]), rules.NO_SUPERVISOR)
     project.purchase = purchase.method
+    if purchase.done_on and not early_spending.allows_early(project, purchase.done_on, project.title):
+        validate_day(purchase.done_on, project.born_at.astimezone(ZONE).date(), now)
     task_actions.complete_task(project, "procure", now)
     db.session.flush()
     milestone = _open_contract(by, project, purchase, now)
@@ -166,7 +171,9 @@ def record_purchase(
             evidence_actions.add(
                 by, project, milestone, photo, project.title, metadata, show_spot=False, now=now
             )
-    milestone_actions.deliver(by, project, milestone, purchase.text, now, purchase.lines)
+    milestone_actions.deliver(
+        by, project, milestone, purchase.text, now, purchase.lines, done_on=purchase.done_on
+    )
     claim_receipts(by, project, purchase.receipts, now, payee=purchase.payee, early_reason=early_reason)
     acceptance_actions.request_acceptance(
         by,
@@ -208,7 +215,7 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         penalty=0,
         penalty_most=0,
         signed_on=today,
-        starts_on=min([today, *(line.delivered_on for line in purchase.lines)]),
+        starts_on=min([purchase.done_on or today, *(line.delivered_on for line in purchase.lines)]),
         ends_on=today,
         by_id=by.id,
         at=now,

@@ -193,6 +193,7 @@ class RepairReceiptRow(ReceiptRow):
 class RecordRepair(Deliver, ClaimReceipts):
     """A small repair, with photos before and after, and its receipts."""
 
+    done_on = DateField(_l("实际完成日期"), [Optional()])
     before = PhotoField(
         _l(BEFORE_REPAIR),
         [
@@ -216,7 +217,9 @@ class RecordRepair(Deliver, ClaimReceipts):
         """Return what was entered. The first photo may be as old as the proposal, so its time is not kept."""
         uploads = ((self.before.prepared, exif.NOTHING), (self.after.prepared, self.after.told))
         photos = [(photo, metadata) for photo, metadata in uploads if photo]
-        return Purchase("repair", self.text.data, (), photos, receipts, payee=self.read_payee())
+        return Purchase(
+            "repair", self.text.data, (), photos, receipts, payee=self.read_payee(), done_on=self.done_on.data
+        )
 
 
 class AnnounceDate(Form):

@@ -1,6 +1,7 @@
 """Small repairs: the receipt route, and the lighter contract with a handyman."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -31,7 +32,7 @@ def works(inside, clock, founded):
     return builder.born(COST, "works", title="修补台阶")
 
 
-def record_repair(forms, **photos):
+def record_repair(forms, done_on="", **photos):
     files = make_uploads("receipts-0-scan")
     files |= {
         name: ("steps.jpg", illustrate("台阶", moment), "image/jpeg") for name, moment in photos.items()
@@ -42,7 +43,7 @@ def record_repair(forms, **photos):
         "amount": "3300",
         "issued_on": str(forms.works.today()),
     }
-    fields = {f"receipts-0-{name}": value for name, value in receipt.items()}
+    fields = {f"receipts-0-{name}": value for name, value in receipt.items()} | {"done_on": done_on}
     path = f"/projects/{forms.works.code}/purchase"
     forms.sign_in("worker1").submit(path, "/purchase", files, text="已经补好。", declared="y", **fields)
     db.session.expire_all()
@@ -67,6 +68,15 @@ def test_only_small_works_under_the_rule_use_receipts_and_skip_retention(ruleset
 def test_rules_without_small_repairs_keep_their_frozen_form():
     assert b"small_repairs" not in Ruleset(procedure="simplified", by_kind=True).frozen()
     assert Ruleset.thawed(RULES.frozen()) == RULES
+
+
+def test_repair_entered_a_week_late_shows_its_real_day(works, forms):
+    approved_on = works.today()
+    works.pass_days(7)
+    with pytest.raises(Stuck, match="实际完成日期有误"):
+        record_repair(forms, str(approved_on - timedelta(days=1)), before="before", after="after")
+    record_repair(forms, str(approved_on), before="before", after="after")
+    assert "2026年3月16日 周一（2026年3月23日 周一录入）" in forms.open("", "/milestones/1").text
 
 
 def test_repair_is_reimbursed_against_a_receipt_and_two_photos(works, forms):
