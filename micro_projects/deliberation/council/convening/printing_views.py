@@ -140,7 +140,7 @@ def _build_sign_in_sheet(code: str) -> Document:
         ),
     ]
     # In the title, so that a sheet that is scanned again for another meeting shows at a glance.
-    title = day(session.starts_at, weekday=False) + "\n" + _("居民议事会签到表")
+    title = day(session.starts_at, weekday=False) + " " + _("居民议事会签到表")
     return Document(title, place.name, code, session.convened_at, pieces)
 
 
