@@ -20,7 +20,7 @@ def test_bulk_functions_still_accept_single_person(inside, founded, clock) -> No
     with pytest.warns(DeprecationWarning, match="is now"):
         letters = import_module("micro_projects.voting.paper_letters")
     first, other = (founded.actor(login, clock.now()).id for login in ("resident01", "resident02"))
-    round_ = SimpleNamespace(code="FT-LH-2026-R1", unit="person")
+    round_ = SimpleNamespace(code="FT-LH-2026-R1", unit="person", place_id=founded.community)
     with begin_write() as now:
         letters.handed_in(first, round_, now)
         letters.handed_in([other], round_, now)

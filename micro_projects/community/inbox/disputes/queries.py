@@ -33,6 +33,11 @@ class OwnRecord:
         return str(self.facts["dispute"])
 
     @property
+    def outcome(self) -> str:
+        """What its examiner found, in the reader's language; empty until then."""
+        return _(rules.OUTCOMES[self.dispute.outcome]) if self.dispute and self.dispute.outcome else ""
+
+    @property
     def text(self) -> str:
         """The notification, in the reader's language."""
         return format_message(_(self.letter.msgid), self.facts, language())

@@ -31,7 +31,6 @@ from micro_projects.web.transactions import begin_write
 bp.add_app_template_global(readers.list_phone_records)
 bp.add_app_template_global(readers.list_letter_records)
 bp.add_app_template_global(readers.list_readable_records)
-bp.add_app_template_global(rules.OUTCOMES, "dispute_outcomes")
 
 
 class _AnswerForm(Form):
