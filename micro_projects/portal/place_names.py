@@ -20,7 +20,7 @@ def translate_place_name(name: str | None) -> str:
     if not name or language() != "en":
         return name or ""
     if name == EVERYBODY:  # the constituency of a seat that has no area
-        return _("全体居民")
+        return str(_("全体居民"))
     english: dict[str, str] = current_app.extensions.get("english_places", {})
     if name not in english:
         english = current_app.extensions["english_places"] = {**english, name: "", **_load_english_names()}
