@@ -273,7 +273,7 @@ def list_audit_findings(audit_id: int) -> Sequence[Finding]:
     )
 
 
-def list_voter_samples(audit: Audit) -> Sequence[Row[str, int, int, int, int]]:
+def list_voter_samples(audit: Audit) -> Sequence[Row[*tuple[Any, ...]]]:
     """Return the samples of voters that were drawn by lot in an audit's area and term, with their answers."""
     answers = (func.count().filter(MarkAsked.answer == answer).label(answer) for answer in ("yes", "no"))
     query = (
