@@ -40,9 +40,9 @@ def store_day(project: Project, record: Milestone | CheckItem, done_at: datetime
     record.done_at = done_at
     if task := find_task(project, "deliver" if isinstance(record, Milestone) else "rectify", record.id):
         task.done_at = done_at
-    request = find_task(project, "request_acceptance") if isinstance(record, Milestone) else None
-    if request and request.met_at and request.met_at == record.delivered_at:  # one submission was both
-        request.done_at = done_at
+    if isinstance(record, Milestone) and (request := find_task(project, "request_acceptance")):
+        is_same_submission = request.met_at and request.met_at == record.delivered_at
+        request.done_at = done_at if is_same_submission else request.done_at
 
 
 def confirm_day(

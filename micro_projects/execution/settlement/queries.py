@@ -117,7 +117,9 @@ def build_completion_facts(contract: Contract, now: datetime) -> dict[str, str]:
 
 def _get_service_end(last_session: date, tasks: Sequence[Any]) -> date:
     """Return the day of a service's last session, or a later one that was entered or confirmed for it."""
-    days = [done_at.astimezone(ZONE).date() for *_, done_at, what in tasks if done_at and what == "deliver"]
+    days: list[date] = [
+        done_at.astimezone(ZONE).date() for *_, done_at, what in tasks if done_at and what == "deliver"
+    ]
     return max([last_session, *days])
 
 
