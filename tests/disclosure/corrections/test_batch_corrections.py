@@ -30,6 +30,7 @@ from micro_projects.execution.termination.termination_actions import propose_ter
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.disclosure_actions import supplement
 from micro_projects.reports.dossier.printing import correct_minutes
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.rounds.models import Round
@@ -142,6 +143,18 @@ def test_noted_place_reaches_later_notices_and_the_project(batch, forms, proposa
     paths += [f"/notices/{latest_notice(proposal, kind).code}" for kind in ("D1", "D2")]
     assert [path for path in paths if "北门凉亭" in forms.read(path).text] == []
     forms.assert_sound(tmp_path)
+
+
+def test_correcting_notice_does_not_pass_off_the_wrong_place_as_right(batch, forms, proposal):
+    with begin_write() as now:
+        notice = supplement(
+            batch.as_("officer"), "D1", proposal, now, why="fact", correction="应为北门凉亭。"
+        )
+    path = f"/notices/{notice.code}"
+    assert TEA.location in forms.read(path).text.partition("以更正说明为准")[2]
+    forms.correct("worker1", proposal.code, "location", {"location": "北门凉亭"})
+    forms.confirm("officer", proposal.code)
+    assert f"北门凉亭（原记录：{TEA.location}）" in forms.read(path).text
 
 
 def test_notes_add_up_and_go_with_their_redaction(batch, forms, proposal, tmp_path):
@@ -330,6 +343,7 @@ def test_vote_is_repeated_only_once_its_majority_falls(batch, forms, tmp_path):
     in_dossier = correct_minutes(signed, code, corrections)
     assert all(text in in_dossier for text in ("安装长椅", "实到14人", "19. 原文", f"/corrections/{code}"))
     assert "查看更正记录" in forms.read(f"/sessions/{code}").text
+    assert "表决无效，须重新表决。" in minutes
     assert council.motion().awaits_repeat
     batch.carry_all()
     assert not council.motion().awaits_repeat

@@ -68,6 +68,7 @@ _VOTE_SENTENCES = re.compile(
     r"(?P<others>(?:表决时不在场：|在场没有投票的有)[^。]*。)?(?:(?:票数相同，)?未?通过。)?"  # zh only
 )
 _CONFIRMERS = frozenset({"council_member", "moderator", "officer"})
+_THRESHOLDS = "在场有表决权%(entitled)d人，赞成达到%(needed)d票为通过。"  # zh only
 _VOID = "表决无效，须重新表决。"  # zh only
 _FIGURES = {**VOTES, "entitled": N_("有表决权人数"), "needed": N_("通过所需赞成票")}
 _ABSENT = "absent:"
@@ -242,10 +243,7 @@ class _SessionRecord(Correctable):
         }
         if template := sentence_templates.SILENT.get(motion.form):
             groups[template] = [name for person, name in self._state.named.items() if person in count.silent]
-        figures = (
-            "在场有表决权%(entitled)d人，赞成达到%(needed)d票为通过。" + sentence_templates.COUNTED
-        )  # zh only
-        return figures % count.figures + "".join(
+        return (_THRESHOLDS + sentence_templates.COUNTED) % count.figures + "".join(
             build_message(template, names={"names": names}).chinese()
             for template, names in groups.items()
             if names
