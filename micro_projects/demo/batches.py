@@ -41,8 +41,8 @@ WAITING = (
         7000,
     ),
 )
-WINDOW = timedelta(days=60)
-"""Long enough that the second batch is still collecting when visitors arrive."""
+WINDOW = timedelta(days=120)
+"""Long enough that the second batch collects throughout the Resident story."""
 
 
 def build_money_rules(yuan: int) -> dict[str, str]:
@@ -62,7 +62,8 @@ def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
 
 def open_second_batch(stage: Stage, base: str) -> None:
     """Demo step: open the next batch with one form (C1)."""
-    cut_off = (stage.clock.at + WINDOW).astimezone(ZONE)
+    today = stage.clock.at.astimezone(ZONE)
+    cut_off = min(today + WINDOW, today.replace(month=12, day=31))
     page = stage.by("moderator").submit(f"{base}/batches/new", cut_off=f"{cut_off:%Y-%m-%d}")
     stage.step("C1", "沿用规则开启第2批", page)
 

@@ -40,6 +40,9 @@ def evaluate(
         if n == 0:
             _evaluate_by_telephone(stage, base, caller)
             _evaluate_on_paper(stage, work.code)
+        if stage.app.extensions["settings"].demo:  # the draw may pick too few residents who have accounts
+            for _ in range(6 + 2 * n):
+                _evaluate_on_paper(stage, work.code)
         stage.step("X10", "受邀的居民评价", f"{base}/evaluation")
     closed_states = ("closed", "closed_with_reservations")
     stage.until(lambda: all(state(stage, w.code) in closed_states for w in works), 40, "projects are closed")

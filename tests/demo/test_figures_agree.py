@@ -90,7 +90,7 @@ def test_a_grant_is_flagged_until_a_bank_statement_shows_it(app):
     client = app.test_client()
     for page in ("money", "money/statement"):
         unconfirmed = read_text(client, f"/c/FT-ZY/2026/{page}")
-        assert "年初拨款¥350,000.00按实施细则入账" in unconfirmed
+        assert "年初拨款¥100,000.00按实施细则入账" in unconfirmed
         assert "到账" not in unconfirmed
         assert "按实施细则入账" not in read_text(client, f"{YEAR}/{page}")
     assert client.get("/c/FT-ZY/2026/money/statement.pdf").status_code == 200

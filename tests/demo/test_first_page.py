@@ -12,6 +12,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
@@ -36,14 +37,35 @@ def test_the_home_page_has_money_a_notice_a_session_a_vote_and_a_proposal_form(a
             assert visitor.get(path).path == path
     with app.app_context():
         totals = load_year_totals(place_queries.place("FT-LH").id, 2026)
-    assert (totals.paid, totals.committed) == (Money.yuan(15_072), Money.yuan(86_288))
+    assert (totals.paid, totals.committed) == (Money(117_784_51), Money.yuan(71_197))
+    assert totals.total == Money.yuan(450_000)
 
 
-def test_one_screening_was_late_and_nothing_is_overdue(app: Flask) -> None:
+def test_the_first_lead_is_the_hasty_payment_and_nothing_is_overdue(app: Flask) -> None:
     with browser(app) as client:
         queue = Visitor(client, "").submit("/", "/demo/enter", demo_role="auditor")
-    assert queue.html.count('data-lead="overdue_step"') == 1
+    assert re.findall(r'data-case="([^"]*)"', queue.html)[0] == "FT-LH-2025-003"
+    assert "不超过1分钟" in queue.text
     assert list_overdue_steps(app) == []
+
+
+def test_projects_differ_are_all_on_the_map_and_no_money_lies_unspent(app: Flask) -> None:
+    with browser(app) as client:
+        visitor = Visitor(client, "")
+        projects = visitor.get("/c/FT-LH/projects")
+        proposals = visitor.get("/c/FT-LH/2026B2/proposals").text
+    assert projects.html.count('class="map-dot"') == 10
+    assert projects.text.count("已完成60%") == 2
+    assert len(set(re.findall(r"(\d+)人附议", proposals))) >= 4
+    with app.app_context():
+        assert [project_queries.project(f"FT-LH-2026-00{n}").state for n in (1, 2, 3)] == [
+            "settled",
+            "executing",
+            "procuring",
+        ]
+        assert {project_queries.project(f"FT-LH-2025-00{n}").state for n in (1, 2, 3, 5, 6)} == {"closed"}
+        for place in ("FT-LH", "FT-ML"):
+            assert load_year_totals(place_queries.place(place).id, 2025).unspent == Money(0)
 
 
 def test_voters_must_choose_neighbours_comment_and_the_council_is_divided(app: Flask) -> None:

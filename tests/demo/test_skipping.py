@@ -84,9 +84,9 @@ def test_unusual_proposals_in_the_pool_get_a_batch_a_category_and_a_price(
     propose(visitor, url, "修围墙", "save")
     expected = {
         propose(visitor, url, "买扫帚", estimate="0.01"): ("goods", Money(1_000_00)),
-        propose(visitor, url, "书法课", estimate="30万"): (
+        propose(visitor, url, "书法课", estimate="8.5万"): (
             "works",
-            Money(300_000_00),
+            Money(85_000_00),
         ),  # over the services' cap
         propose(visitor, url, "书法课", kind="service"): ("service", Money(30_000_00)),
     }
@@ -217,16 +217,21 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
         for _ in range(6):
             page = skip("FT-LH")
             assert list_overdue_steps(app) == []
+            assert "停滞" not in visitor.get("/reports/QH/2026").text
     with app.app_context():
         assert project_queries.project(code).state == "closed"
     assert len(statements) < 29_500
-    assert "结果正在公示" in visitor.get(page.link("/rounds/FT-LH-2026B2-R1/result")).text
-    assert "投票结果正在公示" in visitor.get("/c/FT-LH/2026B2").text
-    assert not re.search(r"最早\d", visitor.get("/c/FT-LH").text)
+    assert "/notices/FT-LH-2026B2-D3" in visitor.get(page.link("/rounds/FT-LH-2026B2-R1/result")).html
+    home = visitor.get("/c/FT-LH").text
+    assert not re.search(r"最早\d", home)
+    assert home.count("中秋邻里聚会") == 1
+    assert "收款方：青禾百货商店" in home
+    assert visitor.get("/c/FT-LH/projects").html.count('class="map-dot"') == 11
     visitor.submit("/", "/demo/enter", demo_role="officer")
+    assert "审定提案" in visitor.get("/desk").text
     assert not re.search("停滞|已超过原定期限", visitor.get("/board/FT-LH").text)
     assert list_leads() == leads
-    assert leads[:2] == ["FT-LH-2026-003", "overdue_step"]
+    assert leads[:2] == ["FT-LH-2025-003", "hasty"]
 
 
 def test_changing_role_after_a_skip_derails_neither_story(

@@ -4,19 +4,26 @@ from __future__ import annotations
 
 from calendar import MONDAY
 from collections.abc import Iterator
+from datetime import timedelta
 from functools import partial
+
+from sqlalchemy import func, select
 
 from micro_projects.community.next_steps.collector import list_stated_steps
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import banking
 from micro_projects.demo.skipping.tasks import Community, Task
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
 
 def plan_transfers(community: Community) -> Iterator[Task]:
-    """Each Monday, register the accounts that released payments lack, and order the transfers."""
-    if community.now.astimezone(ZONE).weekday() != MONDAY:
+    """Soon after a release and on Mondays, register the accounts that payments lack, and order the transfers."""
+    last_release = db.session.scalar(select(func.max(PaymentRequest.released_at)))
+    is_recent = last_release is not None and community.now - last_release < timedelta(days=1)
+    if not is_recent and community.now.astimezone(ZONE).weekday() != MONDAY:
         return
     stage = community.stage
     place = place_queries.place(stage.cast.code)

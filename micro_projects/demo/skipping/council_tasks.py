@@ -18,7 +18,8 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.deliberation.council.sessions.rules import is_too_late_to_open
 from micro_projects.deliberation.council.summaries import queries as summary_queries
 from micro_projects.demo import meeting
-from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
+from micro_projects.demo.executing import PAUSE
+from micro_projects.demo.skipping.tasks import Community, Task
 from micro_projects.demo.small_ideas import SUMMARY, VENUE
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.stories.moderator import list_missing_signers
@@ -77,16 +78,16 @@ def _can_wait(community: Community, purpose: str, subject_id: int | None) -> boo
     if purpose == "proposal.advance":
         return community.is_aside(db.session.get_one(Proposal, subject_id))
     if purpose == "result.adopt" and community.is_aside(db.session.get_one(Round, subject_id)):
-        return not _is_story_ending(community)
+        return not community.wait_for(community.ends_at)
     return False
 
 
-def _is_story_ending(community: Community) -> bool:
-    """Return whether a meeting called now has its notice running when the followed project's evaluation closes."""
-    if community.ends_at is None:
-        return False
-    days = cycle_queries.ruleset_of(community.place_id).convene_days
-    return community.wait_for(community.ends_at - timedelta(days=days + 2) - LAST_DAYS)
+def plan_adoption(community: Community) -> Iterator[Task]:
+    """Have another community's council adopt its vote before the story ends, or the batch would be stalled."""
+    if community.wait_for(community.ends_at) and community.list_rows(Proposal, Proposal.state == "selected"):
+        for task in (*plan_sessions(community), *plan_convening(community)):
+            community.wait_for(community.now + PAUSE)
+            yield task
 
 
 def plan_summaries(community: Community) -> Iterator[Task]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import timedelta
 from functools import partial
 from math import ceil
 
@@ -63,6 +64,7 @@ _COMMENTS = {
     "works": "我每天都路过那里，早就盼着了。动工前请跟附近住户说一声。",
 }
 ANSWER = "已到现场了解，您问的事会写进实施方案，开始前在公告栏说明。（演示系统自动答复）"
+_APPROVAL_WAIT = timedelta(days=13)
 BALLOTS = 20
 """Enough for the minimum turnout, and for the anonymous ballots to be published."""
 
@@ -299,7 +301,8 @@ def _cast_ballots(stage: Stage, code: str, ballots: dict[str, list[str]]) -> Non
 
 
 def plan_approvals(community: Community) -> Iterator[Task]:
-    """Approve the winners whose notice has taken effect."""
+    """Approve the winners whose notice has taken effect; those that are aside, shortly before their deadline."""
     for proposal in community.list_rows(Proposal, Proposal.state == "selected"):
-        if notice_queries.get_result_release_time(proposal.id):
+        released = notice_queries.get_result_release_time(proposal.id)
+        if released and (not community.is_aside(proposal) or community.wait_for(released + _APPROVAL_WAIT)):
             yield Task(proposal.code, partial(resolving.approve, community.stage, proposal.code, proposal.id))

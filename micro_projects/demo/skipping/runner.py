@@ -26,7 +26,6 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.clock import midnight
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.web.formatting import ZONE
 
@@ -81,7 +80,12 @@ PROGRESS: Sequence[Planner] = (
     proposal_tasks.plan_approvals,  # last, so that the visitor can apply to supervise before anybody else
 )
 """Work that is done only in the community that is skipped."""
-_ELSEWHERE = (*ROUTINE, proposal_tasks.plan_screening, proposal_tasks.plan_opinions)
+_ELSEWHERE = (
+    *ROUTINE,
+    proposal_tasks.plan_screening,
+    proposal_tasks.plan_opinions,
+    council_tasks.plan_adoption,
+)
 """What the other communities do, so that their proposals do not become overdue."""
 ATTEMPTS = 3
 """A task can fail merely because the scheduler or a visitor acted at the same moment."""
@@ -193,9 +197,9 @@ class _Skip:
     def _find_next_time(self, *, is_busy: bool) -> datetime:
         """Return the office hour at which to look for work again: soon after work, else when some is awaited."""
         now = self.community.now.astimezone(ZONE)
-        monday = midnight(now.date(), ZONE, 7 - now.weekday())  # for transfers, and what the scheduler starts
+        next_week = midnight(now.date(), ZONE, 7)  # for what the scheduler starts
         awaited = [at for each in (self.community, *self.neighbours) for at in each.awaited if at > now]
-        at = now + PAUSE if is_busy else min([monday, *awaited]).astimezone(ZONE)
+        at = now + PAUSE if is_busy else min([next_week, *awaited]).astimezone(ZONE)
         day = at.date() + timedelta(days=at.hour > LAST_HOUR + 1)
         return max(at, datetime.combine(day, time(FIRST_HOUR), ZONE))
 
@@ -207,10 +211,18 @@ class _Skip:
             if (step := _find_step(position)) in self.steps:
                 self.stage.show_steps(self.steps, step)
             is_own = proposal is not None and proposal.id == self.proposal_id
-            self.community.focus = (proposal.cycle_id, proposal.simplified) if proposal and is_own else None
-            if proposal and position.phase == "evaluating":
-                evaluation = evaluation_queries.newest(project_queries.project(proposal.code).id)
-                self.community.ends_at = evaluation.closes_at if evaluation else None
+            focus = (proposal.cycle_id, proposal.simplified) if proposal and is_own else None
+            ends_at = None
+            if proposal and is_own and position.phase in ("in_use", "evaluating"):
+                pack = position.batch.pack
+                if since := project_queries.project(proposal.code).in_use_on:
+                    opens_at = midnight(since, ZONE, pack.evaluate_after_days)
+                    self.community.wait_for(opens_at)
+                    ends_at = opens_at - timedelta(days=pack.convene_days + 2)
+            for each in (self.community, *self.neighbours):
+                each.focus = focus
+                each.ends_at = ends_at
+                each.wait_for(ends_at)
 
     def _locate(self) -> Position:
         """Return the present position of the followed proposal or batch."""

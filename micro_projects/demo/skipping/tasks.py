@@ -50,7 +50,7 @@ class Community:
         self.focus: tuple[int | None, bool] | None = None
         """The followed proposal's batch, and whether it is simplified."""
         self.ends_at: datetime | None = None
-        """When the followed project's evaluation closes, once it has opened."""
+        """When the followed project is about to be evaluated, once it is in use. Councils then stop waiting."""
         self.awaited: set[datetime] = set()
         """The times for which work is waiting."""
         self._seen: tuple[int | None, ...] = ()
