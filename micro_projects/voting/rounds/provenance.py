@@ -65,7 +65,7 @@ def match_added(since: datetime, until: datetime) -> ColumnElement[bool]:
     return and_(RollEntry.added_at > since, RollEntry.added_at <= until) | RollEntry.person_id.in_(restored)
 
 
-def select_recovered(round_: Round) -> Select[tuple[int | None]]:
+def select_recovered(round_: Round) -> Select[int | None]:
     """Select the ids of people, of any community, whose account was recovered while the round was open."""
     return select(AuditEntry.on_behalf_of).where(
         AuditEntry.on_behalf_of.is_not(None),
@@ -126,10 +126,11 @@ def list_admitters(round_: Round, voter_ids: Collection[int]) -> set[int]:
         query.where(code.round_id == round_.id, code.entry_id.in_(voter_ids), code.used)
         for query, code in ((printers, VotingCode), (select(BoothCheckin.by_id), BoothCheckin))
     ]
-    return (admitters | set(db.session.scalars(importers.union(*code_givers)))) - {None}
+    admitters.update(db.session.scalars(importers.union(*code_givers)))
+    return {person_id for person_id in admitters if person_id}
 
 
-def _select_voters(round_: Round) -> Select[tuple[int]]:
+def _select_voters(round_: Round) -> Select[int]:
     """Select the voter id of each person who voted, or whose household did."""
     is_theirs = (RollMark.round_id == round_.id) & (RollMark.entry_id == row_of(round_.id, RollEntry.id))
     query = select(RollMark.entry_id).select_from(RollEntry).join(RollMark, is_theirs)
