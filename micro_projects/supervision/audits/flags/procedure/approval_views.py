@@ -5,12 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from sqlalchemy import select
-
-from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure.objections.rules import STATES
-from micro_projects.execution.project.models import Project
-from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import cycle_of
 from micro_projects.supervision.audits.blueprint import bp
@@ -22,7 +17,6 @@ from micro_projects.supervision.audits.flags.queries import find_late_postings, 
 from micro_projects.supervision.audits.flags.row_keys import list_codes
 from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
 from micro_projects.web.context import get_actor, now
-from micro_projects.web.formatting import ZONE
 
 
 @bp.app_template_global()
@@ -52,13 +46,3 @@ def list_approval_objections(proposals: Sequence[Proposal]) -> list[tuple[str, s
     """Return (code, state's label, proposal's title) of the objections to the proposals or to their notices."""
     rows = list_objections([proposal.id for proposal in proposals])
     return [(code, STATES[state], title) for code, state, title in rows]
-
-
-@bp.app_template_global()
-def list_projects_under_warranty(place_id: int) -> Sequence[Project]:
-    """Return a community's projects that their builder must still repair, for whoever orders a repair."""
-    query = select(Project).where(SubjectRow.id == Project.id, SubjectRow.place_id == place_id)
-    query = query.where(
-        Project.in_use_on.is_not(None), Project.retention_until > now().astimezone(ZONE).date()
-    )
-    return db.session.scalars(query.order_by(Project.id)).all()
