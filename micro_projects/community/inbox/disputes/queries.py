@@ -14,6 +14,7 @@ from micro_projects.community.inbox.disputes import rules
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
@@ -59,6 +60,12 @@ def list_records(*conditions: ColumnElement[bool]) -> list[OwnRecord]:
 def list_recent_records(whose: ColumnElement[bool], now: datetime) -> list[OwnRecord]:
     """Return those of them that can still be disputed."""
     return list_records(whose, Notification.at > now - rules.SHOWN_FOR)
+
+
+def find_last_flat(person_id: int) -> str | None:
+    """Return where a person is listed, or was before their removal."""
+    query = select(RollEntry.household).filter_by(person_id=person_id).order_by(RollEntry.id.desc())
+    return db.session.scalar(query.limit(1))
 
 
 def find_examiners(scope: Scope, dispute: OwnDispute) -> tuple[str, frozenset[int]]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import lazy_gettext as _l
-from sqlalchemy import select
 from wtforms import RadioField, TextAreaField
 from wtforms.fields import SelectChoice
 
@@ -14,7 +13,6 @@ from micro_projects.community.inbox.disputes import actions, queries, readers, r
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.rules import NO_LETTER
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.flat_queries import list_housemates
 from micro_projects.community.people.sign_in import phones
 from micro_projects.extensions import db
@@ -96,12 +94,11 @@ def answer_dispute(number: int) -> ResponseReturnValue:
     def render_page(refused: Refused | None) -> str:
         housemates = list_housemates(dispute.person_id) if dispute.kind == "flat" else []
         person_ids = [dispute.person_id, *(entry.person_id for entry in housemates)]
-        flats = select(RollEntry.household).filter_by(person_id=dispute.person_id)
         return render_template(
             "community/answer_dispute.html",
             record=queries.list_records(OwnDispute.id == number)[0],
             names=people_queries.names(person_ids) | people_queries.secrets(person_ids, "name"),
-            flat=db.session.scalar(flats.order_by(RollEntry.id.desc()).limit(1)),
+            flat=queries.find_last_flat(dispute.person_id),
             housemates=housemates,
             form=form,
             extra=format_refusal_lines(refused),
