@@ -242,7 +242,7 @@ CODES = {
     "extended_for": {
         "calendar": N_("工作日改为放假"),
         "outage": N_("系统无法访问"),
-        "posted_late": N_("未按时张贴"),
+        "posted_late": N_("张贴登记晚于规定时间"),
         "corrected": N_("内容有实质性更正"),
         "taken_down": N_("张贴件缺失"),
         "unposted": N_("未张贴"),

@@ -237,7 +237,7 @@ TERMINATE = {
 
 
 SIDE = N_("承接单位的说明见项目页。")
-SILENT = N_("承接单位没有按期说明情况。")
+SILENT = N_("期限内未登记承接单位的说明。")
 
 
 def _describe_contractor_response(termination: Termination) -> Sentence | str:

@@ -39,7 +39,7 @@ KINDS = (
     ),
     DisclosureKind(
         "matter.overdue",
-        N_("反映的问题逾期未答复"),
+        N_("反映的问题到期未登记答复"),
         N_("到期未答复时，公开办理方、答复期限和转交对象。"),
         "matter.note_overdue",
         days="matter_days",

@@ -74,7 +74,7 @@ KINDS = (
     ),
     DisclosureKind(
         "session.requirement_overdue",
-        N_("会议逾期未召集"),
+        N_("会议到期未登记召集"),
         N_("联名要求的会议未按期召集时公开。"),
         "requirement.overdue",
     ),

@@ -20,7 +20,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 AGENDA = N_("社区党委 · 居委会对%(year)d年度议题提出意见，内容附后；由议事会参考，不影响程序。")
-SILENT = N_("社区党委 · 居委会在期限内没有对%(year)d年度议题提出意见；程序照常进行。")
+SILENT = N_("期限内未登记社区党委 · 居委会对%(year)d年度议题的意见；程序照常进行。")
 
 
 def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:

@@ -32,7 +32,7 @@ KINDS = (
     ),
     DisclosureKind(
         "question.overdue",
-        N_("提问逾期未答复"),
+        N_("提问到期未登记答复"),
         N_("居民提问逾期未答复时，公开责任方和答复期限，每个提问仅公开一次。"),
         "deliberation.note_unanswered",
         days="answer_days",

@@ -14,12 +14,12 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 ASKED = N_("有居民就提案《%(title)s》向您提问，请在%(until)s前公开答复。")
 ANSWERED = N_("您对提案《%(title)s》的提问已有答复。")
 ANSWER_SOON = N_("居民就提案《%(title)s》向您提出的问题尚未答复，请在%(until)s前答复，逾期情况将公开。")
-ANSWER_LATE = N_("居民就提案《%(title)s》提出的问题逾期未答复，逾期情况已公开，请尽快答复。")
+ANSWER_LATE = N_("居民就提案《%(title)s》提出的问题到期尚无答复记录，此情况已公开，请尽快答复。")
 REPLIED = N_("您对提案《%(title)s》的评论收到了新回复。")
 COMMENTED = N_("您的提案《%(title)s》有新的评论。")
 OPINION = N_("提案《%(title)s》的专业意见已出具，请查看价格和可行性。")
-LEGALITY_LATE = N_("提案《%(title)s》的合法性意见逾期未出具。意见出具前，该提案无法列入选票。")
-OPINION_LATE = N_("提案《%(title)s》的专业意见逾期未出具，议事会可委托报价。")
+LEGALITY_LATE = N_("提案《%(title)s》的合法性意见到期尚未登记。意见出具前，该提案无法列入选票。")
+OPINION_LATE = N_("提案《%(title)s》的专业意见到期尚未登记，议事会可委托报价。")
 MERGE_OFFERED = N_("有人建议将您的提案《%(title)s》与其他提案合并，请答复是否同意。")
 TELL_OF_MERGE = N_(
     "有人建议将提案《%(title)s》与其他提案合并。提案人无法接收消息，请通知其按期答复是否同意，答复可由窗口代为登记。"

@@ -68,6 +68,10 @@ CODES = {
     "sex": {**rules.SEXES, **rules.MERGED},
     "grid": rules.MERGED,
     "category": {**rules.AGES, **rules.SEXES, **rules.MERGED},
-    "gone_because": {"decline": N_("答复不参加"), "leave": N_("确认参加后退出"), "pass": N_("未按时答复")},
+    "gone_because": {
+        "decline": N_("答复不参加"),
+        "leave": N_("确认参加后退出"),
+        "pass": N_("到期未登记答复"),
+    },
 }
 """Display labels for the codes in these entries' facts, by fact key (see `kernel.disclosure.Codes`)."""

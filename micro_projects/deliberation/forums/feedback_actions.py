@@ -22,7 +22,7 @@ from micro_projects.web.i18n.messages import build_message
 FEEDBACK = N_(
     "协商会%(forum)s的反馈：意见%(points)d条，采纳%(taken_up)d条，部分采纳%(partly)d条，没有采纳%(refused)d条，理由逐条公开。"
 )
-OVERDUE = N_("协商会%(forum)s的反馈应在%(until)s前公开，已经逾期，由%(who)s负责。")
+OVERDUE = N_("协商会%(forum)s的反馈应在%(until)s前公开，目前尚无反馈记录，由%(who)s负责。")
 LONGEST_WHY = 400
 
 
@@ -127,7 +127,9 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     actions.disclose_of(
         forum,
         "forum.overdue",
-        build_message(OVERDUE, forum=forum.code, until=until, who=rules.RESPONSIBLE[forum.responsible]),
+        build_message(
+            OVERDUE, forum=forum.code, until=until, who=build_message(rules.RESPONSIBLE[forum.responsible])
+        ),
         now,
         {"due_at": until.isoformat(), "forum": forum.code, "responsible": forum.responsible},
     )

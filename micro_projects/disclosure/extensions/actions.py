@@ -33,7 +33,7 @@ WHY = {
         "公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补办张贴。"
     ),
     "posted_late": N_(
-        "公示%(notice)s张贴晚了，截止时间由%(before)s顺延到%(ends)s，从张贴之日起公示期仍然足额。"
+        "公示%(notice)s的张贴登记晚于规定时间，截止时间由%(before)s顺延到%(ends)s，从张贴之日起公示期仍然足额。"
     ),
     "taken_down": N_(
         "公示%(notice)s有整整一个工作日以上没有贴着，截止时间由%(before)s顺延到%(ends)s，从重新张贴之日起公示期仍然足额。"

@@ -45,7 +45,7 @@ EXTENDED = {
     "unposted": N_(
         "公示%(notice)s期满时仍无有效的张贴记录，截止时间顺延到%(ends)s。请社区工作者尽快张贴并登记。"
     ),
-    "posted_late": N_("公示%(notice)s未按时张贴，截止时间顺延到%(ends)s。"),
+    "posted_late": N_("公示%(notice)s的张贴登记晚于规定时间，截止时间顺延到%(ends)s。"),
     "corrected": N_("公示%(notice)s的内容有实质性更正，截止时间顺延到%(ends)s。"),
     "taken_down": N_("公示%(notice)s未能持续张贴，截止时间顺延到%(ends)s。"),
     "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间顺延到%(ends)s。"),
@@ -57,7 +57,7 @@ ANSWERED = {
     "rejected": N_("对%(subject)s的异议%(code)s经认定不成立，该事项将在复核申请期满后进入下一步。"),
     "settled": N_("对%(subject)s的异议%(code)s经最终复核，认定不成立，就此办结。"),
 }
-ESCALATED = N_("您的异议%(code)s逾期未办理，已转交下一个部门，将于%(due)s前办理。")
+ESCALATED = N_("您的异议%(code)s到期尚无办结记录，已转交下一个部门，将于%(due)s前办理。")
 
 
 def notify_about_objection(

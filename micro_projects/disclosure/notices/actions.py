@@ -374,10 +374,10 @@ def _get_notice_owner(notice: Notice) -> Subject:
 
 POSTED = N_("公示%(notice)s已张贴在%(board)s。")
 UNCONFIRMED = N_(
-    "公示%(notice)s期满后三个工作日内没有核对意见箱，按规则进入下一步；之后找到的按期来信仍然作数。"
+    "公示%(notice)s期满后三个工作日内没有核对意见箱的记录，按规则进入下一步；之后找到的按期来信仍然作数。"
 )
 UNCONFIRMED_URGENT = N_(
-    "公示%(notice)s期满后三个工作日内没有核对意见箱，按规则进入下一步；之后找到的来信按信访来信答复。"
+    "公示%(notice)s期满后三个工作日内没有核对意见箱的记录，按规则进入下一步；之后找到的来信按信访来信答复。"
 )
 RELEASED = N_("公示%(notice)s期满，没有未决的异议：%(subject)s可以进入下一步。")
 LETTER_BOX = N_("公示%(notice)s期满，意见箱已核对。")

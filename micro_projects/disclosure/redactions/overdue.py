@@ -27,9 +27,9 @@ from micro_projects.web.i18n.messages import build_message
 
 JOB = "redaction.appeal_late"
 LATE = N_(
-    "对遮盖%(code)s的申诉到%(due)s逾期没有裁决；由街道、区里没有参与的专员裁决，在此之前原文封存，不销毁。"
+    "对遮盖%(code)s的申诉到%(due)s尚无裁决记录；由街道、区里没有参与的专员裁决，在此之前原文封存，不销毁。"
 )
-DECIDE = N_("对遮盖%(code)s的申诉未在%(due)s前裁决，逾期情况已公开，请尽快裁决。")
+DECIDE = N_("对遮盖%(code)s的申诉到%(due)s尚无裁决记录，此情况已公开，请尽快裁决。")
 NOBODY = N_(
     "对遮盖%(code)s的申诉到%(due)s没有裁决：街道、区里的专员都要回避，要等管理员再登记一位；在此之前原文封存，不销毁。"
 )

@@ -93,14 +93,16 @@ OWES_NOTHING_MAY_ASK = N_(
     "经核实的工作尚有%(left)s未支付，请核对收款账户后申请付款。"
 )
 TO_MEND = N_("现委托您的单位代为修复项目“%(title)s”的缺陷，费用不超过%(amount)s，从质保金中支付。")
-MENDING_LAPSED = N_("您的单位未在%(days)d天内就项目“%(title)s”的代修申请付款，该笔费用不再从质保金中预留。")
+MENDING_LAPSED = N_(
+    "%(days)d天内未登记您的单位就项目“%(title)s”代修提出的付款申请，该笔费用不再从质保金中预留。"
+)
 MENDED_BY_OTHERS = N_(
     "项目“%(title)s”的缺陷未按期修复，改由其他单位代修，费用不超过%(amount)s，从质保金中扣除。"
 )
 ALL_APART = N_(
     "项目“%(title)s”有一个环节须由%(holder)s办理，但现任%(holder)s均须回避。请管理员另行登记一位。"
 )
-OVERDUE = N_("项目“%(title)s”中由%(holder)s办理的一个环节已逾期，请督促办理。")
+OVERDUE = N_("项目“%(title)s”中由%(holder)s办理的一个环节到期尚无办理记录，请核实并督促登记。")
 
 
 def url(project: Project) -> str:

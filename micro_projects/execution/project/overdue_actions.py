@@ -42,11 +42,11 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import build_message, format_message
+from micro_projects.web.i18n.messages import build_message
 
-LATE = N_("项目%(code)s“%(title)s”：“%(what)s”已逾期，由%(holder)s办理，期限是%(due)s。")
+LATE = N_("项目%(code)s“%(title)s”：截至%(due)s，“%(what)s”尚无办理记录，由%(holder)s负责。")
 LEFT_OPEN = N_(
-    "项目%(code)s“%(title)s”：%(firm)s到%(due)s还没有请款。核实过的%(amount)s留着，随时可以请，决算和年度不再等它。"
+    "项目%(code)s“%(title)s”：截至%(due)s，尚无%(firm)s的付款申请记录。已核实的%(amount)s继续保留，可随时申请。"
 )
 _NONE_ENTERED = N_(
     "项目%(code)s“%(title)s”：到%(due)s尚未录入%(firm)s的纸质付款申请，已核实的%(amount)s继续保留。"
@@ -115,7 +115,7 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     held_by = rules.held_by(wait.what, wait.holder, project.purchase)
-    holder = rules.HOLDERS[held_by]
+    holder = build_message(rules.HOLDERS[held_by])
     recipients = {
         role_holder.person_id
         for role_holder in people_queries.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))
@@ -129,7 +129,7 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
         at_once=True,
     )
     task_actions.request_substitute(project, wait.what, wait.holder, now, wait.ref_id)
-    task_label = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
+    task_label = build_message(rules.WAITS[wait.what], title=wait.title)
     # Neither a repayment nor a staff purchase needs the contractor role.
     if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
         _notify_of_expired_role(project, _get_assignee_ids(project, wait, now), now)

@@ -101,14 +101,14 @@ PUBLIC = (*OPEN, "confirmed", "silent", "proposed")
 
 TURNS = {
     "register": N_("登记"),
-    "overdue": N_("社区逾期未审核"),
+    "overdue": N_("到期未登记社区的审核"),
     "list": N_("列入服务项目"),
     "decline": N_("未列入"),
     "withdraw": N_("居民撤回"),
     "take": N_("单位认领"),
     "expire": N_("到期无单位认领"),
     "give_up": N_("单位无法办理，退回列表"),
-    "late": N_("单位逾期未完成，退回列表"),
+    "late": N_("到期未登记完成，退回列表"),
     "leave": N_("单位协议结束，退回列表"),
     "finish": N_("单位反馈已完成"),
     "confirm": N_("居民已确认完成"),

@@ -23,7 +23,7 @@ ANSWERED = N_("居民反映的%(matter)s已经答复；解决没有解决，由�
 REOPENED = N_("反映人说%(matter)s没有解决，重新办理，须在%(due)s前再次答复。")
 CLOSED = {
     "closed": N_("反映人说%(matter)s解决了，办理结束。"),
-    "silent": N_("%(matter)s已经答复，问过反映人两次，没有回复；办理结束。"),
+    "silent": N_("%(matter)s已经答复，两次询问后，未登记反映人的回复；办理结束。"),
     "failed": N_("%(matter)s重新办理两次，反映人说还是没有解决；办理结束。"),
     "joined": N_("%(matter)s和%(other)s是同一件事，并在一起办理。"),
     "built": N_("%(matter)s要花钱，转成的提案%(proposal)s由居民选上，已经立项。"),
@@ -37,12 +37,12 @@ PROPOSED = N_("%(matter)s转成了提案，由居民商议和投票决定办不�
 PROPOSED_TO_COUNCIL = N_("%(matter)s转成了提案，经过商议，由居民议事会表决办不办。")
 RESUMED = N_("%(matter)s没有办成项目，继续按反映办理，须在%(due)s前答复。")
 OVERDUE = {
-    "grid": N_("网格员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
-    "contractor": N_("承接单位应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
-    "worker": N_("社区工作者应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
-    "affairs": N_("居务监督委员会应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
-    "officer": N_("街道专员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
-    "district": N_("区专员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "grid": N_("网格员应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
+    "contractor": N_("承接单位应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
+    "worker": N_("社区工作者应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
+    "affairs": N_("居务监督委员会应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
+    "officer": N_("街道专员应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
+    "district": N_("区专员应在%(due)s前答复居民反映的%(matter)s，到期尚无答复记录。"),
 }
 assert set(OVERDUE) == set(OFFICES)
 assert set(CLOSED) == MACHINE.finals

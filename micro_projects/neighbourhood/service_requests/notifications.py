@@ -39,11 +39,11 @@ URGENT_DECLINED = N_("“%(title)s”的应急申请未获批准，理由见详�
 REPLIED_FOR_YOU = N_("工作人员已代您确认“%(title)s”是否解决。如与您的意愿不符，请打开页面更改。")
 _AT_ONCE = (REPAIR_STARTS, URGENT_REQUESTED, URGENT_DECLINED, REPLIED_FOR_YOU)
 RESUMED = N_("您反映的“%(title)s”问题未能立项，将继续按反映事项办理，并于%(due)s前答复。")
-ON = N_("您反映的“%(title)s”问题未按时得到答复，现已转交上一级办理，将于%(due)s前答复您。")
-STILL = N_("您反映的“%(title)s”问题未按时得到答复，逾期情况已公开；仍由区专员办理，将于%(due)s前答复。")
+ON = N_("您反映的“%(title)s”问题到期尚无答复记录，现已转交上一级办理，将于%(due)s前答复您。")
+STILL = N_("您反映的“%(title)s”问题到期尚无答复记录，逾期情况已公开；仍由区专员办理，将于%(due)s前答复。")
 
 
-MANY = N_("%(number)d件居民反映事项未按时答复，现转由您办理，期限见“待办”。")
+MANY = N_("%(number)d件居民反映事项到期尚无答复记录，现转由您办理，期限见“待办”。")
 
 
 def notify_overdue_summary(person: int, number: int, now: datetime) -> None:

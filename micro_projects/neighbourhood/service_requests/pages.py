@@ -235,7 +235,7 @@ def describe_status(matter: ServiceRequest, *, mine: bool) -> str:
     due = last_minute(matter.due_at)
     text = _(WORDS[matter.state]) if matter.state in WORDS else ""
     if matter.state == "dispatched" and matter.overdue_at is not None:
-        text = _("此前未按时答复，现由%(office)s办理，%(due)s前答复。", office=office, due=due)
+        text = _("此前到期尚无答复记录，现由%(office)s办理，%(due)s前答复。", office=office, due=due)
     elif matter.state == "dispatched":
         text = _("由%(office)s办理，%(due)s前答复。", office=office, due=due)
     elif matter.state == "proposed" and hook_queries.of_proposal(matter.proposal_id or 0):

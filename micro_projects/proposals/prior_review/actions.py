@@ -31,7 +31,7 @@ RECORDED = N_(
     "被退回的，提案人可以在提议公开期满前向居民议事会申诉一次。"
 )
 REQUESTED = N_("%(cycle)s的初审已经结束，请%(body)s在%(until)s前审议，并登记结果。")
-OVERDUE = N_("逾期公开：%(cycle)s的提案应在%(until)s前由%(body)s审议，尚未办结；没有审议不视为同意。")
+OVERDUE = N_("逾期公开：%(cycle)s的提案应在%(until)s前由%(body)s审议，目前尚无办结记录；没有记录不视为同意。")
 
 
 def record_decision(

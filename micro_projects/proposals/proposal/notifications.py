@@ -44,7 +44,7 @@ APPEAL_PASSED_ON = N_(
 )
 APPEAL_COMES = N_("提案《%(title)s》的提案人已提出申诉，议事会应在%(until)s前作出决定，请列入下次会议议程。")
 APPEAL_WAITS = N_("对提案《%(title)s》的申诉尚未作出决定，期限至%(until)s，请尽快召集会议。")
-APPEAL_LATE = N_("对提案《%(title)s》的申诉逾期未作决定（期限%(until)s），逾期情况已公开。")
+APPEAL_LATE = N_("对提案《%(title)s》的申诉到期尚无决定记录（期限%(until)s），此情况已公开。")
 TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得前无法列入投票。")
 APPROVED = N_("提案《%(title)s》已由街道审定立项，即将进入实施阶段。")
 APPROVED_BY_DISTRICT = N_("提案《%(title)s》已由区里审定立项，即将进入实施阶段。")
@@ -93,7 +93,7 @@ BY_OFFICE = {
     RATIFIED: N_("因议事会应到不足五人，街道代为决定追认应急立项“%(title)s”。"),
     NOT_RATIFIED: N_("因议事会应到不足五人，街道代为决定不追认应急立项“%(title)s”，本年度不得再应急立项。"),
 }
-OVERDUE = N_("提案《%(title)s》的%(step)s已逾期，现在也可由区里办理。")
+OVERDUE = N_("提案《%(title)s》的%(step)s到期尚无办结记录，现在也可由区里办理。")
 TELL_OF_APPEAL = N_(
     "提案《%(title)s》未通过初审，提案人无法接收消息。请告知本人：提议公开期满前可申诉一次，窗口可以代办。"
 )

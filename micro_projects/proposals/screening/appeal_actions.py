@@ -17,10 +17,12 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 LATE = N_(
-    "逾期公开：提案%(code)s《%(title)s》的申诉应在%(until)s前由居民议事会决定，尚未决定；"
+    "逾期公开：提案%(code)s《%(title)s》的申诉应在%(until)s前由居民议事会决定，目前尚无决定记录；"
     "下一次会议必须先议这一件。"
 )
-LATE_IN_OFFICE = N_("逾期公开：提案%(code)s《%(title)s》的申诉应在%(until)s前由街道代议事会决定，尚未决定。")
+LATE_IN_OFFICE = N_(
+    "逾期公开：提案%(code)s《%(title)s》的申诉应在%(until)s前由街道代议事会决定，目前尚无决定记录。"
+)
 
 
 def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:

@@ -57,7 +57,7 @@ _WITHOUT_MEETING = {
     REFUSED: N_("提案%(code)s《%(title)s》不予审定；依据和理由附后。议事会可以提请区里复议一次。"),
     REFUSED_FINALLY: N_("提案%(code)s《%(title)s》终局不予审定；依据和理由附后。"),
 }
-ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议，不予审定的决定生效。")
+ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议的记录，不予审定的决定生效。")
 _VOTE_DISPUTED = Refusal(
     "vote_disputed",
     N_("表决该提案的会议提前、改期召开或逾期补录，有成员对此提出质疑，审定暂停。"),

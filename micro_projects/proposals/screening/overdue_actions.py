@@ -17,13 +17,13 @@ from micro_projects.web.i18n.messages import build_message
 STEPS = {"screening": N_("初审"), "approval": N_("审定"), "ask_district": N_("提请区里复议")}
 OVERDUE = {
     "screening": N_(
-        "逾期公开：提案%(code)s《%(title)s》的初审应在%(until)s前由街道专员办结，尚未办结；现在区专员也可以办理。"
+        "逾期公开：提案%(code)s《%(title)s》的初审应在%(until)s前由街道专员办结，目前尚无办结记录；现在区专员也可以办理。"
     ),
     "approval": N_(
-        "逾期公开：提案%(code)s《%(title)s》的审定应在%(until)s前由街道专员办结，尚未办结；现在区专员也可以办理。"
+        "逾期公开：提案%(code)s《%(title)s》的审定应在%(until)s前由街道专员办结，目前尚无办结记录；现在区专员也可以办理。"
     ),
     "ask_district": N_(
-        "逾期公开：提案%(code)s《%(title)s》是否提请区里复议，应在%(until)s前由街道代议事会决定，尚未决定；区专员也可以决定。"
+        "逾期公开：提案%(code)s《%(title)s》是否提请区里复议，应在%(until)s前由街道代议事会决定，目前尚无决定记录；区专员也可以决定。"
     ),
 }
 

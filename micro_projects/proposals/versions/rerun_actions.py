@@ -16,7 +16,7 @@ from micro_projects.web.access import permit
 
 STATES = ("screened_in", "deliberating")
 REMIND = N_("对提案《%(title)s》的异议成立，请在%(due)s前提交修改后的文本。逾期未修改，提案将终止。")
-EXPIRED = N_("提案《%(title)s》未在期限内按异议答复修改，现已终止。您可以在下一批重新提出。")
+EXPIRED = N_("提案《%(title)s》在期限内未登记修改后的文本，现已终止。您可以在下一批重新提出。")
 LONGER = N_("因系统一度无法访问，提案《%(title)s》的修改期限顺延至%(due)s。")
 NOT_OWED = Refusal(
     "nothing_owed", N_("该提案当前无须提交修改稿，或修改期限尚未届满。"), N_("到期后系统会自动处理。")

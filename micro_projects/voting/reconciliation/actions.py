@@ -52,7 +52,7 @@ EXPLAINED = N_("%(round)s票数的差异（少%(short)d张，多%(over)d张）�
 OVERDUE = {
     "entering": N_("逾期公开：%(round)s的纸质选票应在%(until)s前录完，尚未录完，由社区工作人员办理。"),
     "explaining": N_(
-        "逾期公开：%(round)s票数的差异应在%(until)s前书面说明，没有说明。选票不开启，这一轮只能作废。"
+        "逾期公开：%(round)s票数的差异应在%(until)s前书面说明，到期尚无说明记录。选票不开启，这一轮只能作废。"
     ),
 }
 HARMLESS = N_("%(round)s票数的差异（少%(short)d张，多%(over)d张）无论怎样补上或去掉，入选项目都不变。")

@@ -50,7 +50,7 @@ def test_referred_screening_appeal_delay_is_attributed_to_subdistrict(council: C
     story.pass_days(25)
     [message] = overdue_messages(proposal)
     assert f"应在{last_minute(until)}前由街道" in message
-    assert "街道逾期未作决定" in visits.sees("", page)
+    assert "到期未登记街道的决定" in visits.sees("", page)
     assert "请尽快召集会议" not in visits.sees("moderator", "/letters")
 
 

@@ -53,13 +53,15 @@ def find_task(works: Works, who: str, path: str) -> str:
     return next((link for link in links if path in link), "")
 
 
-def read_log(works: Works, kind: str = "paper_entered") -> str:
+def read_log(works: Works, kind: str = "paper_entered", language: str = "zh") -> str:
     """Return the page of the project's latest entry of this kind."""
     db.session.rollback()
     entries = [
         entry for entry in log_queries.entries_of(works.project.ref) if entry.kind == f"project.{kind}"
     ]
-    return visit(works).sees("", f"/disclosures/QH/{entries[-1].index}")
+    visits = visit(works)
+    visits.browser("").set_cookie("lang", language)
+    return visits.sees("", f"/disclosures/QH/{entries[-1].index}")
 
 
 def is_suspended(works: Works) -> bool:
@@ -179,3 +181,10 @@ def test_worker_enters_the_claim_of_a_repairer_that_works_on_paper(paper: Works)
     )
     db.session.rollback()
     assert project_queries.payment(paper.project.id, 4).invoice_issuer == credit(2)
+
+
+def test_overdue_step_is_published_as_unrecorded_in_both_languages(works: Works) -> None:
+    works.born().pass_days(40)
+    assert "“邀请报价”尚无办理记录，由街道专员负责" in read_log(works, "overdue")
+    english = read_log(works, "overdue", "en")
+    assert re.search("nothing was recorded for the step “[A-Za-z ]+” by .+? Responsible: [A-Za-z]", english)

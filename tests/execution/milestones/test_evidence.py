@@ -149,10 +149,10 @@ def test_monthly_report_describes_progress_and_payments(works: Works) -> None:
     report_texts = reports(works)
     assert "这个月做完并核实了“第1步”，全部工作已完成30%。" in report_texts[0]
     assert "这个月拨付¥4,000.00，到现在一共拨付¥4,000.00，合同总价¥16,000.00。" in report_texts[0]
-    assert "完成节点“第2步”逾期了，该由承接单位办" in report_texts[0] or "接下来是“第2步”" in report_texts[0]
+    assert "尚无办理记录，由承接单位负责" in report_texts[0] or "接下来是“第2步”" in report_texts[0]
     works.pass_days(31)
     assert "这个月没有节点通过核实" in reports(works)[-1]
-    assert "承接单位这个月没有报送新进展。" in reports(works)[-1]
+    assert "这个月没有登记新进展。" in reports(works)[-1]
 
 
 def test_verified_milestone_cannot_be_resubmitted(works: Works, client: Client) -> None:

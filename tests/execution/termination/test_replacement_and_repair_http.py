@@ -118,11 +118,11 @@ def test_repair_contractor_is_reminded_and_order_expires_after_90_days(
     late = performance_records.records([contractor_id])[contractor_id].late
     works.pass_days(89)
     assert "mend" in pages.waits()
-    reminder = "项目“修路灯”中由代修单位办理的一个环节已逾期"
+    reminder = "项目“修路灯”中由代修单位办理的一个环节到期尚无办理记录"
     assert "由代修单位办理" in pages.read("")
     assert reminder in pages.letters("contractor2")
     assert reminder not in pages.letters("contractor1")
     works.pass_days(1)
     assert "mend" not in pages.waits()
-    assert "90天内就项目" in pages.letters("contractor2")
+    assert "90天内未登记您的单位就项目" in pages.letters("contractor2")
     assert performance_records.records([contractor_id])[contractor_id].late == late

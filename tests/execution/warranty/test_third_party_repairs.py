@@ -81,7 +81,7 @@ def test_repair_can_be_reassigned_only_after_90_days(works: Works, pages: Projec
     works.pass_days(1)
     assert "/warranty/mend" in pages.opens("officer", "/warranty").html
     page = assign_repair(pages, 3, 100)
-    assert "不再由该单位代修" in page
+    assert "代修委托已失效" in page
     assert "已交给青禾3号工程有限公司代修" in page
 
 

@@ -142,7 +142,7 @@ def test_need_is_relisted_when_given_up_overdue_or_rejected(visits: Visits) -> N
     visits.sends("contractor1", f"{url}/take")
     visits.days(30)
     page = visits.sees("", url)
-    assert "单位逾期未完成，退回列表" in page
+    assert "到期未登记完成，退回列表" in page
     assert "待单位认领" in page
     visits.sends("contractor1", f"{url}/take")
     visits.sends("contractor1", f"{url}/finish", text="理好了")
@@ -226,7 +226,7 @@ def test_agreement_is_validated_and_can_be_declined_expire_or_be_ended(visits: V
 def test_unreviewed_need_escalates_to_committee_which_can_decline_it(visits: Visits) -> None:
     url = register_need(visits)
     visits.days(7)
-    assert "逾期未审核" in " ".join(db.session.scalars(db.select(Notification.msgid)))
+    assert "到期尚无社区工作者的审核记录" in " ".join(db.session.scalars(db.select(Notification.msgid)))
     assert "仅该居民和社区工作人员可见" in visits.sees("committee", url)
     visits.sends("committee", f"{url}/decline", **{"no-text": "理发店已经可以上门，电话在服务清单里"})
     assert "电话在服务清单里" in visits.sees("worker1", url)

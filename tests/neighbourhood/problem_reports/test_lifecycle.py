@@ -77,7 +77,7 @@ def test_overdue_report_escalates_level_by_level_to_district(here: Neighbourhood
         report = here.read(report)
         assert report.office == office
     assert history_actions(report) == ["report", *["overdue"] * 4]
-    assert was_notified(here, "resident05", "未按时得到答复")
+    assert was_notified(here, "resident05", "到期尚无答复记录")
 
 
 def test_handler_can_categorise_unmatched_report_once(here: Neighbourhood) -> None:

@@ -69,7 +69,7 @@ def test_undecided_appeal_reminds_council_and_is_disclosed_as_overdue(story: Sto
         db.session.scalars(sa.select(Notification.msgid).where(Notification.person_id == moderator.id))
     )
     assert messages.count(notifications.APPEAL_WAITS) == 1
-    assert "议事会逾期未作决定" in client.get(f"/proposals/{proposal.code}").text
+    assert "到期未登记议事会的决定" in client.get(f"/proposals/{proposal.code}").text
     # late is not lost: the council decides it all the same, and the cycle waits for it
     assert queries.appeal_open(story.cycle_id)
     with begin_write() as now:
@@ -123,5 +123,5 @@ def test_overdue_disclosure_mentions_long_outage_at_deadline(
     ]
     visits = Visits(story.app, story.clock)
     page = visits.sees("", f"/disclosures/QH/{entry.index}")
-    assert "由街道专员办结，尚未办结" in page
+    assert "由街道专员办结，目前尚无办结记录" in page
     assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}无法访问" in page) is named

@@ -44,6 +44,7 @@ REWORDED_MOTIONS = {
     ),
 }
 """Former motion text → current text, so that an agenda item called before an upgrade can still be opened."""
+_REWORDED_SILENCE = ("承接单位没有按期说明情况。", "期限内未登记承接单位的说明。")  # zh only
 
 
 @in_session
@@ -125,7 +126,7 @@ def _has_same_text(item: AgendaItem, text: Sentence) -> bool:
         text = Sentence(text.msgid, {**text.facts, "reason": circulated_reason})
     if REWORDED_MOTIONS.get(item.text) == text.msgid:
         text = Sentence(item.text, text.facts)
-    return text.chinese() == item.text_zh or (
+    return text.chinese() == item.text_zh.replace(*_REWORDED_SILENCE) or (
         text.msgid == item.text
         and _omit_programme(json.dumps(text.kept())) == _omit_programme(item.text_facts)
     )

@@ -21,7 +21,7 @@ from micro_projects.web.i18n.messages import build_message
 
 MADE = N_("居民议事会设第%(number)d席：%(seat)s。")
 OVERDUE = N_(
-    "居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选期限%(due)s已过，还没有补选；由社区居委会负责。"
+    "居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选期限%(due)s已过，尚无补选记录；由社区居委会负责。"
 )
 UNCERTIFIED = N_(
     "居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选期限%(due)s已过；"

@@ -51,10 +51,10 @@ QUOTED = N_(
 )
 LATE = {
     "opinion": N_(
-        "逾期公开：提案%(code)s《%(title)s》的可行性和价格意见应在%(until)s前由街道专员给出，尚未给齐。"
+        "逾期公开：提案%(code)s《%(title)s》的可行性和价格意见应在%(until)s前由街道专员给出，目前尚未登记齐全。"
     ),
     "legality": N_(
-        "逾期公开：提案%(code)s《%(title)s》的合法性意见应在%(until)s前由街道专员给出，尚未给出。"
+        "逾期公开：提案%(code)s《%(title)s》的合法性意见应在%(until)s前由街道专员给出，目前尚无记录。"
     ),
 }
 

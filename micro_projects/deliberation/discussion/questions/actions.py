@@ -40,16 +40,16 @@ from micro_projects.web.i18n.messages import build_message
 
 LATE = {
     "worker": N_(
-        "提问逾期：对提案%(code)s《%(title)s》的一个提问，社区工作者应在%(until)s前公开答复，尚未答复。"
+        "提问逾期：对提案%(code)s《%(title)s》的一个提问，社区工作者应在%(until)s前公开答复，目前尚无答复记录。"
     ),
     "officer": N_(
-        "提问逾期：对提案%(code)s《%(title)s》的一个提问，街道专员应在%(until)s前公开答复，尚未答复。"
+        "提问逾期：对提案%(code)s《%(title)s》的一个提问，街道专员应在%(until)s前公开答复，目前尚无答复记录。"
     ),
     "committee": N_(
-        "提问逾期：对提案%(code)s《%(title)s》的一个提问，社区党委 · 居委会应在%(until)s前公开答复，尚未答复。"
+        "提问逾期：对提案%(code)s《%(title)s》的一个提问，社区党委 · 居委会应在%(until)s前公开答复，目前尚无答复记录。"
     ),
     "author": N_(
-        "提问逾期：对提案%(code)s《%(title)s》的一个提问，提案人应在%(until)s前公开答复，尚未答复。"
+        "提问逾期：对提案%(code)s《%(title)s》的一个提问，提案人应在%(until)s前公开答复，目前尚无答复记录。"
     ),
 }
 

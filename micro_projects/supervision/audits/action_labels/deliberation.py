@@ -48,7 +48,7 @@ WORDS = {
     "deliberation.plan_visit": N_("确定现场踏勘安排"),
     "deliberation.quotation": N_("委托报价"),
     "deliberation.report_visit": N_("公开踏勘情况"),
-    "deliberation.unanswered": N_("提问逾期未答复"),
+    "deliberation.unanswered": N_("提问到期未登记答复"),
     "forum.answer": N_("公开协商会反馈"),
     "forum.call": N_("发出协商会通知"),
     "forum.cancel": N_("协商会取消"),

@@ -68,13 +68,13 @@ HELD = N_("居民监督员凭发现事项%(finding)s暂缓项目%(about)s的下�
 LIFTED = N_("项目%(about)s因发现事项%(finding)s暂缓的付款恢复办理。")
 LATE = {
     "raised": N_(
-        "发现事项%(finding)s逾期没有书面答复：应由社区工作者、承接单位或街道专员办理，%(due)s到期。"
+        "发现事项%(finding)s到期尚无书面答复记录：应由社区工作者、承接单位或街道专员办理，%(due)s到期。"
     ),
-    "answered": N_("发现事项%(finding)s的答复逾期没有复查：应由提出人办理，%(due)s到期。"),
+    "answered": N_("发现事项%(finding)s的答复到期尚无复查记录：应由提出人办理，%(due)s到期。"),
 }
-LATE_ADDRESSEES = N_("发现事项%(finding)s逾期，还有%(n)d方没有书面答复，%(due)s到期。")
+LATE_ADDRESSEES = N_("发现事项%(finding)s还有%(n)d方的书面答复尚未登记，%(due)s到期。")
 TO_FINANCE = N_("发现事项%(finding)s涉及%(amount)s。如有款项退回，请在该事项页面登记。")
-LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复逾期没有复查：应由%(holder)s办理，%(due)s到期。")
+LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复到期尚无复查记录：应由%(holder)s办理，%(due)s到期。")
 
 
 def raise_finding(

@@ -15,8 +15,8 @@ from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
-TO_SUBDISTRICT = N_("发现事项%(finding)s已经逾期%(n)d天，已提请街道督办。")
-TO_DISTRICT = N_("发现事项%(finding)s已经逾期%(n)d天，已提请区里督办。")
+TO_SUBDISTRICT = N_("发现事项%(finding)s到期%(n)d天仍无办理记录，已提请街道督办。")
+TO_DISTRICT = N_("发现事项%(finding)s到期%(n)d天仍无办理记录，已提请区里督办。")
 
 
 def start_escalation(finding: Finding, now: datetime) -> None:

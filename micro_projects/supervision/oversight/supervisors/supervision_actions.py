@@ -27,7 +27,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 CALLED = N_(
     "项目%(code)s“%(title)s”公开征集居民监督员：与项目没有利害关系的本社区居民都可以报名，%(until)s截止，之后公开抽签。"
 )
-LATE = N_("项目%(code)s“%(title)s”的监督员抽签没有按期准备，应由社区工作者或召集人办理，%(due)s到期。")
+LATE = N_("项目%(code)s“%(title)s”的监督员抽签到期尚无准备记录，应由社区工作者或召集人办理，%(due)s到期。")
 NOBODY = N_("项目%(code)s“%(title)s”的监督员抽签到%(due)s还不能准备：现在没有可以抽签的人，监督员仍有空缺。")
 
 
