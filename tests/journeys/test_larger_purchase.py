@@ -211,11 +211,14 @@ def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, 
     for notice in ("E3", "E4"):
         facts = visitor.client.get(f"/notices/{SLIDE}-{notice}.json").json()["facts"]
         assert (facts["days_late"], facts["done_on"]) == (0, done_on)
+        assert "in_use_on" not in facts
         assert facts["entered_on"] == str(due_on + timedelta(days=5))
     assert ("每逾期一天" in visitor.get(f"/projects/{SLIDE}/plan").text) == (kind == "goods")
     assert "合同未约定修复时限" in visitor.get(f"/projects/{SLIDE}/warranty").text
     with year.app.app_context():
         assert project_queries.settlement(project_queries.project(SLIDE).id).paid == Money.yuan(25_500)
+    for page in ("", "/acceptance", "/warranty"):
+        assert "启用" not in visitor.get(f"/projects/{SLIDE}{page}").text
     review = year.staff["auditor"].get(f"/audit/projects/{SLIDE}").text
     assert "何大力的中选结果已撤回" in review
     assert "¥24,000.00的报价随撤回失效后" in review

@@ -48,6 +48,9 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格，%(in_use)s启用，由%(maintainer)s管养。任何人可以在公示期内提出异议。"
 )
+_ACCEPTED_UNDATED = N_(
+    "项目%(code)s“%(title)s”验收合格，由%(maintainer)s管养。任何人可以在公示期内提出异议。"
+)
 GOODS_ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格：到货%(total)d件，由%(custodian)s保管。任何人可以在公示期内提出异议。"
 )
@@ -75,7 +78,8 @@ class HandOver:
     maintainer: str
     signed_by: str
     signed_on: date
-    in_use_on: date
+    in_use_on: date | None
+    """If None, none is published, and the warranty and evaluations count from the acceptance."""
     reason: str = ""
     """Why a service is accepted; required if too few participants were satisfied."""
 
@@ -166,11 +170,12 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     parties.require_no_conflict_of_interest(by, project)
     require_unblocked(project, "accept")
     _validate_for_project_kind(project, acceptance, hand_over)
-    require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
+    counts_from = hand_over.in_use_on or now.astimezone(ZONE).date()
+    require(hand_over.signed_on <= counts_from, acceptance_rules.SIGNED_WHEN)
     # The retention period starts on the first day of use, so that date is bounded.
     requested_at = queries.get_first_acceptance_request_time(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (requested_at, now))
-    require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
+    require(first <= counts_from <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
     only_delivery = queries.milestone(project.id, 1)
     if is_unverified := only_delivery.state == "inspected":
         milestone_actions.mark_verified(by, project, only_delivery, "", now)
@@ -180,9 +185,9 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.signed_by = hand_over.signed_by
     acceptance.signed_on = hand_over.signed_on
     acceptance.in_use_on = hand_over.in_use_on
-    project.in_use_on = hand_over.in_use_on
+    project.in_use_on = counts_from
     if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
-        project.retention_until = rules.add_months(hand_over.in_use_on, get_ruleset(project).retention_months)
+        project.retention_until = rules.add_months(counts_from, get_ruleset(project).retention_months)
     apply_transition(project, MACHINE, "accept", by=by, at=now)
     task_actions.complete_task(project, "accept", now)
     _post_acceptance_notice(by, project, acceptance, now, reason=hand_over.reason)
@@ -205,9 +210,10 @@ def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_ov
 
 def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
     """Return the text of the acceptance notice, worded for the project's kind."""
-    assert acceptance.in_use_on is not None
     params = {"code": project.code, "title": project.title}
     if project.paperwork == "works":
+        if acceptance.in_use_on is None:
+            return build_message(_ACCEPTED_UNDATED, **params, maintainer=acceptance.maintainer)
         return build_message(
             ACCEPTED,
             **params,
@@ -236,7 +242,6 @@ def _post_acceptance_notice(
 
     `corrects` is the earlier notice that this one corrects, if any.
     """
-    assert acceptance.in_use_on is not None
     message = _describe_acceptance(project, acceptance)
     items = queries.check_items(acceptance.id)
     reasons = find_skip_reasons(items)
@@ -251,7 +256,7 @@ def _post_acceptance_notice(
         if project.purchase
         else settlement_queries.delay(parties.contract_in_force(project), now).days,
         **settlement_queries.build_completion_facts(parties.contract_in_force(project), now),
-        "in_use_on": acceptance.in_use_on.isoformat(),
+        **({"in_use_on": acceptance.in_use_on.isoformat()} if acceptance.in_use_on else {}),
         "maintainer": acceptance.maintainer,
         "number": acceptance.number,
     }

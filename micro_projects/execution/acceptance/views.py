@@ -293,7 +293,6 @@ def accept(code: str) -> ResponseReturnValue:
     form: Any = {"works": Accept, "goods": AcceptGoods, "service": AcceptService}[project.paperwork](
         maintainer="" if is_service else condition_queries.maintainer(project.proposal_id or 0),
         signed_on=today,
-        in_use_on=today,
     )
     if not is_service and (contract := queries.contract(project.id)) is not None:
         since = (find_vote_time(project) or project.born_at) if project.purchase else contract.at
@@ -307,7 +306,7 @@ def accept(code: str) -> ResponseReturnValue:
     def confirm_acceptance(at: datetime) -> None:
         """Confirm the acceptance, and with it the receipts that the page showed."""
         if is_service:
-            hand_over = HandOver("", "", today, today, form.reason.data or "")
+            hand_over = HandOver("", "", today, None, form.reason.data or "")
         else:
             hand_over = HandOver(
                 form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data

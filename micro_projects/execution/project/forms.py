@@ -371,4 +371,8 @@ class Accept(Form):
         _l("管养单位签收人"), [required(), at_most(40)], description=_l("填写移交单上的签字人，不公开。")
     )
     signed_on = DateField(_l("签收日期"), [required()])
-    in_use_on = DateField(_l("启用日期"), [required()])
+    in_use_on = DateField(
+        _l("启用日期"),
+        [Optional()],
+        description=_l("如早于申请验收的录入日，或不清楚，请留空：届时不公开启用日期，质保期从今天起算。"),
+    )
