@@ -14,7 +14,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.execution.contractors.models import Contractor, RepresentativeChange, Suspension
+from micro_projects.execution.contractors.models import Contractor, Hearing, RepresentativeChange, Suspension
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
@@ -106,6 +106,11 @@ def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:
         )
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def find_hearing(project_id: int, number: int) -> Hearing | None:
+    """Return a project's hearing by its number, or None."""
+    return db.session.scalar(select(Hearing).filter_by(project_id=project_id, number=number))
 
 
 def of_notice(notice_id: int) -> Suspension | None:

@@ -8,7 +8,6 @@ from flask import url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from sqlalchemy import select
 from wtforms import RadioField, TextAreaField
 from wtforms.fields import SelectChoice
 
@@ -48,8 +47,7 @@ class _Decision(Reason):
 
 
 def _load_open_hearing(project: Project, number: int) -> tuple[Hearing, Contractor]:
-    query = select(Hearing).filter_by(project_id=project.id, number=number)
-    hearing = require_found(db.session.scalar(query), rules.NO_SUSPENSION)
+    hearing = require_found(queries.find_hearing(project.id, number), rules.NO_SUSPENSION)
     require(hearing.decided_at is None, WRONG_STATE)
     return hearing, db.session.get_one(Contractor, hearing.contractor_id)
 
@@ -99,6 +97,7 @@ def decide_hearing(code: str, number: int) -> ResponseReturnValue:
         save_decision,
         title=_("决定是否暂停承接"),
         lede=_("没有登记不等于没有办理，请先向该单位核实。决定暂停的，经公示后生效。"),
+        label=_("预览将公开的内容"),
         template=_TEMPLATE,
         contractor=contractor,
         hearing=hearing,
@@ -128,6 +127,7 @@ def review_suspension(code: str) -> ResponseReturnValue:
         lede=_("此项暂停由系统因到期未登记答复而自动发起，未经任何人核实。请先核实缺陷是否已修复。")
         if suspension.awaits_review
         else "",
+        label=_("预览将公开的内容"),
         template=_TEMPLATE,
         back=url_for("projects.contractor", credit_code=contractor.credit_code),
         contractor=contractor,

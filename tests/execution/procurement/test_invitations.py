@@ -8,11 +8,11 @@ import pytest
 
 from builders.visitors import Visits
 from builders.warranty import (
-    assign_repair,
     finish_project,
     get_contractor,
     leave_defect_unrepaired,
     start_third_party_repair,
+    suspend_heard,
 )
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.rules import ONLY_OVER
@@ -75,7 +75,7 @@ def test_award_is_cancelled_if_contractor_is_suspended_before_signing(
         assert pages.waits() == ["contract"]
     works.code = old
     leave_defect_unrepaired(works)
-    assign_repair(pages, 2, 100)
+    suspend_heard(works)
     works.code = new
     if on_notice:
         works.awarded()
