@@ -307,6 +307,7 @@ def plan_ratings(community: Community) -> Iterator[Task]:
         url = f"/projects/{project.code}/evaluation/enter"
         for number, slip in zip(range(answered, RATINGS), slips, strict=False):
             solved, satisfaction = ("yes", "5") if number else ("no", "3")
+            worker = f"worker{2 + number % 2}"  # all from one hand within the hour raises a lead
             yield community.plan_form(
-                project.code, "worker2", url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
+                project.code, worker, url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
             )
