@@ -11,7 +11,6 @@ import json
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from textwrap import fill
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -20,7 +19,6 @@ if TYPE_CHECKING:
 ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
 REFERENCE = DOCS / "reference"
-WIDTH = 118
 HEAD = """# Disclosures
 
 These pages list every kind of entry in the public log. `scripts/disclosures.py` generates them from the code.
@@ -29,7 +27,8 @@ These pages list every kind of entry in the public log. `scripts/disclosures.py`
 |---|--:|
 """
 FOOT = """
-Each item gives the kind's code, linked to its JSON schema, then its name, content, action and default time limit.
+Each item gives the kind's code, name, action and default time limit. The code links to its JSON schema, which says when
+it is published and what it holds.
 *Guidance* marks a limit from Shenzhen's 2015–2016 guidance; *our default* marks one that this project chose. The limits
 in force are in each batch's C1 notice. In the schemas, amounts are in fen and times are ISO 8601.
 
@@ -83,10 +82,9 @@ def pages() -> dict[Path, str]:
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
     """Yield the Markdown list item for each kind of log entry."""
     for kind in kinds:
-        until = f" · {describe_time_limit(kind.days)}" if kind.days else ""
-        yield f"- [`{kind.code}`](../../schemas/{kind.code}.json) **{kind.name}** · {said.get(kind.name, '')}\n"
-        text = f"{said.get(kind.says, '')} `{kind.act}`{until}"
-        yield fill(text, WIDTH, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False) + "\n"
+        until = f"; {describe_time_limit(kind.days)}" if kind.days else ""
+        link = f"[`{kind.code}`](../../schemas/{kind.code}.json)"
+        yield f"- {link} **{kind.name}** {said.get(kind.name, '')}: `{kind.act}`{until}\n"
 
 
 def schemas() -> dict[Path, str]:
