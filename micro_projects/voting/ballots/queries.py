@@ -78,7 +78,7 @@ def _select_ballot_lines(round_id: int) -> Executable:
             func.coalesce(ProposalVersion.location, ""),
             func.coalesce(photo_queries.first(RoundProject.proposal_id), ""),
             select(SubjectRow.id)
-            .where(SubjectRow.id == RoundProject.proposal_id, SubjectRow.is_corrected)
+            .where(SubjectRow.id == RoundProject.proposal_id, SubjectRow.is_corrected.is_(True))
             .scalar_subquery(),
         )
         .outerjoin(ProposalVersion, _SAME_TEXT)

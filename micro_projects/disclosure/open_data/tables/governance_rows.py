@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
-from operator import attrgetter
 from typing import Any
 
 from micro_projects.disclosure.corrections.rules import patch_facts, read_new_values
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
-from micro_projects.supervision.audits.flags.deviation_rules import group_by
 
 Row = dict[str, Any]
 
@@ -76,14 +74,15 @@ _DECISION_FIELDS = (
 
 def decisions(data: Dataset) -> Iterator[Row]:
     """Yield one table row per council decision, from each session's latest minutes, with the counts as corrected."""
-    changes = group_by(data.of("correction"), attrgetter("about"))
+    corrected: dict[str, Row] = defaultdict(dict)
+    for correction in data.of("correction"):
+        corrected[correction.about] |= read_new_values(correction.facts.get("changes", ()))
     for code, entry in {event.about: event for event in data.of("session.minutes")}.items():
-        values = read_new_values(
-            row for event in changes.get(code, ()) for row in event.facts.get("changes", ())
-        )
         positions: Counter[int] = Counter()
         for signed in entry.facts.get("decided", ()):
-            decision = patch_facts(signed, values, f"item-{signed['item']}-{positions[signed['item']]}-")
+            decision = patch_facts(
+                signed, corrected[code], f"item-{signed['item']}-{positions[signed['item']]}-"
+            )
             positions[signed["item"]] += 1
             if data.is_mine(decision.get("code") or ""):
                 columns = {name: decision.get(name) for name in (*_DECISION_FIELDS, "quorum")}
