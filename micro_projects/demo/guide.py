@@ -123,10 +123,8 @@ def _prefill_example(_app: Flask, context: dict[str, Any], **_signal: object) ->
 def _paste_chat(_app: Flask, context: dict[str, Any], **_signal: object) -> None:
     """Fill the worker's form with the group's 接龙, for a visitor who has just applied."""
     is_asked = request.endpoint == "people.person_requests" and "example" in request.args
-    if is_asked and "join_url" in context and (held := applicant_phone.find_held()) and held.waits:
-        context["form"].lines.data = joining.write_chat(
-            held.application, context["place"], context["join_url"]
-        )
+    if is_asked and "waiting" in context and (held := applicant_phone.find_held()) and held.waits:
+        context["form"].lines.data = joining.write_chat(held.application)
 
 
 def _get_person_id() -> int | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from flask import get_template_attribute, url_for
+from flask import url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people_queries
@@ -42,7 +42,7 @@ def describe_workers_step() -> Step:
     return Step(1, 0, sentence, "", "", simulation=(N_("回到居民的手机"), url_for("demo.confirm_applicant")))
 
 
-def write_chat(application: JoinApplication, place: Place, join_url: str) -> str:
+def write_chat(application: JoinApplication) -> str:
     """Return the group's 接龙, with the applicant's line after their nickname."""
     details = decrypt_form_data(application.request)
     line = _(
@@ -51,8 +51,7 @@ def write_chat(application: JoinApplication, place: Place, join_url: str) -> str
         flat=details["household"],
         number=join_queries.get_check_number(application),
     )
-    invitation = get_template_attribute("community/people/_joining.html", "invitation_text")(place, join_url)
-    return f"{invitation.unescape()}\n2. 🌸 {line}"
+    return "\n".join([_("#接龙"), _("1. 发起人"), f"2. 🌸 {line}"])
 
 
 def find_worker(application: JoinApplication) -> tuple[Place, Account]:
