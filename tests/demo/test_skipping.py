@@ -12,6 +12,7 @@ from flask import Flask
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.actions import hash_password
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo import filling, meeting, moving, positions
 from micro_projects.demo.browsing import browser
@@ -21,6 +22,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import Money
 from micro_projects.ops import doctor
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.reports.idle_batches import list_idle_batches
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.overdue import list_overdue_steps
@@ -217,7 +219,9 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
         for _ in range(6):
             page = skip("FT-LH")
             assert list_overdue_steps(app) == []
-            assert "停滞" not in visitor.get("/reports/QH/2026").text
+            with app.app_context():
+                idle = list_idle_batches(place_queries.place("QH").path, app.extensions["clock"].now())
+            assert [batch for batch in idle if batch.awaits_people] == []
     with app.app_context():
         assert project_queries.project(code).state == "closed"
     assert len(statements) < 29_500
