@@ -48,7 +48,15 @@ class PendingAppointment(NamedTuple):
             and rules.are_two_people(self.appointment.requested_by, person, unproven)
         )
 
-    def load_linked(self) -> set[int]:
+    def find_doubted(person_ids: Collection[int], now: datetime) -> set[int]:
+    """Return those who cannot examine colleagues' records now: the unproven, and substitutes with no office."""
+    in_office = select(RoleHolding.person_id).where(
+        RoleHolding.person_id.in_(person_ids), RoleHolding.role.in_(rules.CONFIRMERS), ~RoleHolding.acting
+    )
+    return set(person_ids).difference(db.session.scalars(in_office)) | set(load_unproven(person_ids, now))
+
+
+def load_linked(self) -> set[int]:
         """Return the accounts that could be in its requester's hands."""
         return load_linked(self.appointment.requested_by, self.appointment.requested_at)
 
