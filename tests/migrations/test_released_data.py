@@ -75,11 +75,15 @@ def migrated(environment: dict[str, str], left: datetime, monkeypatch: pytest.Mo
 
 @pytest.fixture
 def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
-    """Every row of every table, by the statement that reads the columns which it had."""
+    """Every row of every table, by the statement that reads the columns which it had.
+
+    Search excerpts are left out: they are derived, and an upgrade or restore writes some of them again.
+    """
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as old:
         tables = old.execute(
             """SELECT t.name, group_concat('"' || c.name || '"') FROM sqlite_master t, pragma_table_info(t.name) c
-            WHERE t.type = 'table' AND t.name <> 'alembic_version' GROUP BY t.name"""
+            WHERE t.type = 'table' AND t.name <> 'alembic_version' AND (t.name, c.name) <> ('search_entry', 'excerpt')
+            GROUP BY t.name"""
         )
         every = [f'SELECT {columns} FROM "{table}"' for table, columns in tables]
         return {query: Counter(old.execute(query)) for query in every}
