@@ -48,15 +48,7 @@ class PendingAppointment(NamedTuple):
             and rules.are_two_people(self.appointment.requested_by, person, unproven)
         )
 
-    def find_doubted(person_ids: Collection[int], now: datetime) -> set[int]:
-    """Return those who cannot examine colleagues' records now: the unproven, and substitutes with no office."""
-    in_office = select(RoleHolding.person_id).where(
-        RoleHolding.person_id.in_(person_ids), RoleHolding.role.in_(rules.CONFIRMERS), ~RoleHolding.acting
-    )
-    return set(person_ids).difference(db.session.scalars(in_office)) | set(load_unproven(person_ids, now))
-
-
-def load_linked(self) -> set[int]:
+    def load_linked(self) -> set[int]:
         """Return the accounts that could be in its requester's hands."""
         return load_linked(self.appointment.requested_by, self.appointment.requested_at)
 
@@ -147,6 +139,14 @@ def load_unproven(
                 (person_id, at + THEIRS_AFTER) for person_id, at in db.session.execute(query) if person_id
             ]
     return {person_id: until for person_id, until in sorted(waits) if until > now}
+
+
+def find_doubted(person_ids: Collection[int], now: datetime) -> set[int]:
+    """Return those who cannot examine colleagues' records now: the unproven, and substitutes with no office."""
+    in_office = select(RoleHolding.person_id).where(
+        RoleHolding.person_id.in_(person_ids), RoleHolding.role.in_(rules.CONFIRMERS), ~RoleHolding.acting
+    )
+    return set(person_ids).difference(db.session.scalars(in_office)) | set(load_unproven(person_ids, now))
 
 
 def load_linked(first_id: int, asked_at: datetime) -> set[int]:
