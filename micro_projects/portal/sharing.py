@@ -180,7 +180,7 @@ def _summarize_round(code: str, now: datetime) -> ShareContent:
     # After the vote, a list of all candidates would be mistaken for the winners.
     candidates = ballot_queries.lines(voting_round.id) if voting_round.state in ("frozen", "open") else []
     projects = [(line.title, line.cost) for line in candidates]
-    if voting_round.state == "adopted":
+    if voting_round.state == "adopted" and not voting_round.is_adoption_void:
         results = round_queries.result(voting_round.id)
         funded = [row for row in results if row.allocation and row.allocation.funded]
         money_type = round_pages.amounts(voting_round.currency)

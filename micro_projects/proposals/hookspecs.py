@@ -60,7 +60,12 @@ def select_office_deadline(
 
 @Hook
 def select_dispute_ends() -> Select[datetime | None]:
-    """Return a subquery for when each dispute of a meeting stopped holding a `Proposal`; NULL while it does."""
+    """Return a subquery for when each dispute or fallen vote stopped holding a `Proposal`; NULL while it does."""
+
+
+@Hook
+def check_vote_reversed(proposal_id: int, /) -> bool:
+    """Return whether a vote that a proposal rests on fell, and was lost when it was repeated."""
 
 
 @Hook

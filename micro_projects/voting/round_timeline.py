@@ -202,7 +202,11 @@ def _build_count_step(round_: Round, state: str) -> Step:
 def _build_adoption_step(round_: Round, state: str) -> Step:
     """Build the round's timeline step for the council's adoption of the result."""
     if state == "done":  # Adopted by the council, or by the sub-district in its place.
-        return Step(_("结果已确认"), state, at=round_.state_since)
+        return Step(
+            _("确认结果的表决无效") if round_.is_adoption_void else _("结果已确认"),
+            state,
+            at=round_.state_since,
+        )
     return Step(_("议事会确认"), state, _("居民议事会确认结果，不得更换项目。"))
 
 

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council import next_steps, proposal_page_sectio
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.disputes import next_steps as dispute_next_steps
-from micro_projects.deliberation.council.disputes.approval_holds import select_hold_ends
+from micro_projects.deliberation.council.disputes.approval_holds import check_vote_reversed, select_hold_ends
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.correctable import list_session_records
@@ -158,6 +158,7 @@ BINDINGS = (
     proposal_hookspecs.check_decided_by_office.bind(decided_in_office),
     proposal_hookspecs.select_office_deadline.bind(select_with_office),
     proposal_hookspecs.select_dispute_ends.bind(select_hold_ends),
+    proposal_hookspecs.check_vote_reversed.bind(check_vote_reversed),
     proposal_hookspecs.check_minuted_in_other_cycle.bind(minuted_elsewhere),
     disclosure_hookspecs.apply_upheld_objection.bind("session", objection_upheld),
     next_step_hookspecs.list_next_steps.bind("council", next_steps.list_steps),

@@ -60,8 +60,13 @@ _WITHOUT_MEETING = {
 ASK_LAPSED = N_("提案%(code)s《%(title)s》在期限内没有提请复议的记录，不予审定的决定生效。")
 _VOTE_DISPUTED = Refusal(
     "vote_disputed",
-    N_("表决该提案的会议提前、改期召开或逾期补录，有成员对此提出质疑，审定暂停。"),
+    N_("表决该提案或确认投票结果的会议受到成员质疑，或其表决已认定无效，审定暂停。"),
     N_("请等待纸质记录核查完毕。如表决无效，须先重新表决。"),
+)
+_VOTE_REVERSED = Refusal(
+    "approval_vote_reversed",
+    N_("原表决无效，重新表决未获通过，该提案不能立项。"),
+    N_("请作出不予审定的决定，并写明理由。"),
 )
 MOST_TEXT = 2000
 
@@ -253,6 +258,7 @@ def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)
     require(not (ruling.approved and queries.never_rewritten(proposal.id)), rules.NEVER_REWRITTEN)
+    require(not (ruling.approved and proposal_hookspecs.check_vote_reversed(proposal.id)), _VOTE_REVERSED)
     require(rules.same_text(hashes(proposal)), rules.TEXT_CHANGED)
     require(not ruling.approved or condition_queries.risk_stands(proposal), condition_rules.RISK_UNMET)
 

@@ -11,8 +11,9 @@ from sqlalchemy import (
     false,
     func,
     select,
+    sql,
 )
-from sqlalchemy.orm import Mapped, column_property, mapped_column
+from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
@@ -25,6 +26,9 @@ from micro_projects.voting.exclusive_groups import models as exclusive_group_mod
 from micro_projects.voting.paper import models as paper_models  # noqa: F401
 from micro_projects.voting.reconciliation import models as reconciliation_models  # noqa: F401
 from micro_projects.voting.rounds.rules import MACHINE
+
+_ITEM = sql.table("agenda_item", *map(sql.column, ("id", "subject_id", "purpose")))
+_MOTION = sql.table("motion", *map(sql.column, ("id", "item_id", "kind", "state")))
 
 
 class Round(IsSubject, HasState, Base):
@@ -131,6 +135,17 @@ class Round(IsSubject, HasState, Base):
         turnout).
         """
         return self.resolve_by == "council" and self.public_key is None
+
+    @declared_attr
+    def is_adoption_void(cls) -> Mapped[bool]:
+        """Whether the council's vote to adopt the result fell, and has not been carried again."""
+        votes = select(_MOTION.c.state).where(_MOTION.c.item_id == _ITEM.c.id, _ITEM.c.subject_id == cls.id)
+        votes = votes.where(_MOTION.c.kind == "main", _ITEM.c.purpose.in_(("result.adopt", "motion.repeat")))
+        last = votes.where(_MOTION.c.state.in_(("carried", "granted", "voided"))).order_by(
+            _MOTION.c.id.desc()
+        )
+        last_state = last.limit(1).correlate_except(_MOTION, _ITEM).scalar_subquery()
+        return column_property(func.coalesce(last_state, "") == "voided")
 
 
 class RoundProject(Base):

@@ -29,10 +29,14 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.termination.termination_actions import propose_termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.disclosure_actions import supplement
+from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.reports.dossier.printing import correct_minutes
 from micro_projects.voting.ballots import queries as ballot_queries
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.rounds.actions import cast
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
@@ -480,3 +484,52 @@ def test_residents_ballot_shows_the_noted_place_and_takes_no_further_note(inside
     assert line.location == f"北门凉亭（原记录：{TEA.location}）"
     refused = forms.sign_in("worker1").client.get(f"/corrections/{proposal.code}/note/1")
     assert read_refusal(refused.text) == "note_on_ballot"
+
+
+@pytest.mark.parametrize("carried", [True, False])
+def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, founded, carried, tmp_path):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified", simplified_resolve_by="residents"))
+    forms, council = CorrectionForms(batch), batch.council
+    proposal = batch.review()
+    batch.close_window()
+    advance(batch, proposal)
+    batch.clear_notice(proposal, "D2")
+    batch.pass_days(1)
+    vote = db.session.scalars(select(Round)).one()
+    for number in range(1, 31):
+        voter = batch.as_(f"resident{number:02d}")
+        with begin_write(shared=True) as now:
+            cast(voter, vote, Ballot((proposal.code,)), "", now)
+    batch.go_to(vote.closes_at)
+    batch.pass_days(7)
+    batch.carry_all()
+    batch.clear_notice(proposal, "D3")
+    path = f"/rounds/{vote.code}"
+    assert "结果已确认" in forms.read(path).text
+
+    mark_absent(forms, batch, 14)
+    assert "结果已确认" not in forms.read(path).text
+    with pytest.raises(Refused) as refused:
+        batch.approve(proposal)
+    assert refused.value.refusal.code == "vote_disputed"
+
+    council.convene()
+    council.open(14)
+    council.open_item()
+    council.call()
+    council.vote(**{"yes" if carried else "no": range(1, 15)})
+    council.declare()
+    close_and_sign_minutes(council)
+    assert ("结果已确认" in forms.read(path).text) == carried
+    if carried:
+        batch.approve(proposal)
+    else:
+        with pytest.raises(Refused) as refused:
+            batch.approve(proposal)
+        assert refused.value.refusal.code == "approval_vote_reversed"
+        with begin_write() as now:
+            ruling = Ruling(False, "街办〔2026〕1号", now.date(), "重新表决未通过。", "procedure")
+            decide(batch.as_("officer"), proposal, ruling, now)
+    assert proposal.state == ("approved" if carried else "refused")
+    forms.assert_sound(tmp_path)
