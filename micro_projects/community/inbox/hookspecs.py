@@ -9,6 +9,7 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
 from micro_projects.community.inbox.rules import Milestone
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Hook, KindHook
 from micro_projects.kernel.subject import SubjectLink
 
@@ -26,6 +27,11 @@ def find_milestones(notice_kind: str, subject_ids: Sequence[int], /) -> dict[int
 @Hook
 def check_awaited(msgid: str, /) -> bool:
     """Return whether a notification gives an answer or a change of plan that its recipient is waiting for."""
+
+
+@Hook
+def reinstate_seat(by: Actor, holding_id: int, term_until: str, now: datetime, /) -> None:
+    """Resume a member's term, which was to end on the ISO date `term_until` (or never, if empty)."""
 
 
 @Hook

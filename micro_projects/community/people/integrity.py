@@ -78,6 +78,7 @@ def check_transition_roles() -> Iterator[Finding]:
                 "correction.confirm",
                 "session.decide_dispute",
                 "council.confirm_handover",
+                "letters.answer_dispute",
                 "people.reverse_death",
             )
         )

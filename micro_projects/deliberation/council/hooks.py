@@ -30,6 +30,7 @@ from micro_projects.deliberation.council.motions import repeat_votes, vote_effec
 from micro_projects.deliberation.council.motions.queries import select_with_office
 from micro_projects.deliberation.council.paper_records.queries import may_open_scan
 from micro_projects.deliberation.council.seats import next_steps as seat_next_steps
+from micro_projects.deliberation.council.seats.renewal_actions import reinstate_after_dispute
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.summaries import next_steps as summary_next_steps
@@ -180,6 +181,7 @@ BINDINGS = (
     cycle_hookspecs.collect_awaited_motions.bind(repeat_votes.list_awaited_repeats),
     cycle_hookspecs.list_due_motions.bind(repeat_votes.PURPOSE, repeat_votes.list_due_repeats),
     cycle_hookspecs.apply_motion_decision.bind(repeat_votes.PURPOSE, repeat_votes.apply_repeated_vote),
+    inbox_hookspecs.reinstate_seat.bind(reinstate_after_dispute),
     people_hookspecs.role_granted.bind(actions.members_changed),
     people_hookspecs.role_ended.bind(actions.members_changed),
 )

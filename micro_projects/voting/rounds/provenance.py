@@ -55,10 +55,11 @@ def get_batch_opening(round_: Round) -> datetime:
 
 
 def match_added(since: datetime, until: datetime) -> ColumnElement[bool]:
-    """Return the SQL condition that a `RollEntry` was added, or restored, after `since` and by `until`."""
+    """Return the SQL condition that a `RollEntry` was added, restored or renamed after `since` and by `until`."""
+    is_renaming = (AuditEntry.act == "people.mend_resident") & AuditEntry.facts.contains('"name"')
     restored = select(AuditEntry.on_behalf_of).where(
         AuditEntry.on_behalf_of.is_not(None),
-        AuditEntry.act == "people.add_resident",
+        (AuditEntry.act == "people.add_resident") | is_renaming,
         AuditEntry.at > since,
         AuditEntry.at <= until,
     )

@@ -13,7 +13,9 @@ from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.integrity import check_transition_roles
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
+from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
@@ -58,7 +60,7 @@ def remove(admin, flat, reason):
     admin.submit(f"/c/{PLACE}/roll/{code}", "/remove", reason=reason)
 
 
-def test_resigned_member_disputes_to_the_reviewer_whose_answer_restores_nothing(app, admin, clock):
+def test_resigned_member_disputes_to_the_reviewer_who_gives_the_seat_back(app, admin, clock):
     member = activate(app, "林二")
     reviewer = activate(app, "钱复")
     resign(admin, clock, "林二")
@@ -68,16 +70,20 @@ def test_resigned_member_disputes_to_the_reviewer_whose_answer_restores_nothing(
     assert "已交核查" in member.submit(inbox, "/dispute").text
     member.submit(inbox, "/dispute")
     assert list_examiners(clock) == [["钱复"]]
+    assert len(db.session.scalars(select(RoleHolding).filter_by(person_id=find_person("林二").id)).all()) == 1
     task = open_task(reviewer)
     assert admin.client.get(task.path).status_code == 403
     assert read_refusal(activate(app, "李监").client.get(task.path).text) == "not_examiner"
     reviewer.submit(task, outcome="upheld", answer="本人<b>未</b>辞任")
     assert "本人&lt;b&gt;未&lt;/b&gt;辞任" in member.get("/letters").text
     assert list_examiners(clock) == []
-    assert (
-        db.session.scalars(select(RoleHolding.until_on).filter_by(person_id=find_person("林二").id)).one().day
-        == 4
-    )
+    terms = db.session.scalars(
+        select(RoleHolding).filter_by(person_id=find_person("林二").id).order_by("id")
+    ).all()
+    assert [term.until_on and term.until_on.day for term in terms[:1]] == [4]
+    assert [term.from_on for term in terms[1:]] == [terms[0].until_on]
+    assert "钱复已查实一项记录有误" in admin.get("/letters").text
+    assert list(check_transition_roles()) == []
     assert db.session.scalars(select(AuditEntry.person_id).filter_by(act="letters.dispute")).all() == [None]
 
 
@@ -149,3 +155,22 @@ def test_resident_sees_how_many_are_listed_at_their_flat_but_not_who(app, admin,
     phone.submit("/roll", "/roll/dispute")
     assert list_examiners(clock) == [["李监"]]
     assert "冯小虚" in open_task(supervisor).text
+
+
+def test_removal_passes_over_a_reviewer_who_was_just_reset_and_leads_to_its_repair(app, admin, clock):
+    activate(app, "钱复")
+    supervisor = activate(app, "李监")
+    phone = joining.admit(app, admin, "郑桂英", "5栋501")
+    remove(admin, "5栋501", "迁出本社区")
+    phone.submit("/", "/dispute")
+    assert list_examiners(clock) == [["钱复"]]
+    activate(app, "钱复")
+    assert list_examiners(clock) == [["李监"]]
+    supervisor.submit(open_task(supervisor), outcome="upheld", answer="仍住在本楼")
+    assert "核查人李监答复" in phone.get("/letters/own").text
+    assert "请更正，涉及：郑** 5栋501" in admin.get("/letters").text
+    by = people_queries.actor(find_person("陈一").id, clock.now())
+    with begin_write() as now:
+        entry = db.session.scalars(select(RollEntry).filter_by(household="5栋501")).one()
+        restore_resident(by, db.session.get_one(Place, entry.place_id), entry, now)
+    assert "您已重新列入名册" in phone.get("/").text

@@ -12,7 +12,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import remove_from_roll
-from micro_projects.community.people.roll.resident_actions import Details, add_resident
+from micro_projects.community.people.roll.resident_actions import Details, add_resident, correct_resident
 from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -70,6 +70,8 @@ def test_result_counts_additions_recoveries_and_a_removal_undone_after_the_vote(
             add_resident(
                 worker, place, Details(f"虚构{'甲乙丙丁'[number - 1]}", household=f"88栋10{number}"), now
             )
+        renamed = people_queries.entry_of(story.actor("resident38").id)
+        correct_resident(worker, place, renamed, Details("吴假三"), now)
         opponent = people_queries.entry_of(story.actor("resident40").id)
         remove_from_roll(worker, place, opponent, "迁出本社区", now)
     story.to(story.freeze().opens_at)
@@ -81,7 +83,7 @@ def test_result_counts_additions_recoveries_and_a_removal_undone_after_the_vote(
             worker, place, db.session.scalars(select(RollEntry).filter_by(id=opponent.id)).one(), now
         )
     changes = load_roll_changes(story.round)
-    assert changes.added == Change(4, {"88栋": 4})
+    assert changes.added == Change(5, {"88栋": 4})
     assert changes.removed == Change(1, {})
     assert changes.recovered == 1
     assert "88栋：4 人" in client.get(f"/rounds/{story.round.code}/result").text

@@ -1,4 +1,4 @@
-"""Dispute what was recorded in one's name, and answer the dispute. Neither changes the record."""
+"""Dispute what was recorded in one's name, and answer the dispute. Only an upheld one gives a seat back."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox import hookspecs
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.inbox.disputes import queries, rules
 from micro_projects.community.inbox.disputes.models import OwnDispute
@@ -14,7 +15,6 @@ from micro_projects.community.inbox.disputes.queries import OwnRecord
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.actions import require_own_password
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.roll.flat_queries import list_housemates
 from micro_projects.community.places import queries as place_queries
@@ -28,6 +28,15 @@ from micro_projects.web.i18n.messages import build_message
 _TO_EXAMINE = N_("有一项以居民或成员名义所作的记录需要您向本人核实，请在%(due)s前答复。")
 _ANSWERED = N_("您反映的“%(what)s”已有答复：%(outcome)s。")
 _FLAT = N_("名册中%(flat)s登记有%(count)d位成年人。")
+_UPHELD = N_("%(name)s已查实一项记录有误：%(what)s。")
+_TO_REPAIR = N_("%(upheld)s请更正，涉及：%(who)s。")
+_REPAIRS = {
+    "flat": (("worker", "admin"), "/c/{place}/roll"),
+    "roll": (("worker", "admin"), "/c/{place}/roll"),
+    "role": (("admin",), "/people/{place}"),
+    "meeting": (("moderator",), "/corrections/{topic}"),
+}
+"""Who can put each kind of record right, and where."""
 DISPUTER = Actor(None, "居民")  # zh only
 """The audit trail names nobody, because a dispute can show who voted."""
 
@@ -81,7 +90,6 @@ def require_examiner(by: Actor, dispute: OwnDispute, now: datetime) -> None:
 def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, now: datetime) -> None:
     """Record what the examiner found, and tell the person."""
     require_examiner(by, dispute, now)
-    require_own_password(by, now)
     require(dispute.answered_at is None, rules.ANSWERED)
     dispute.outcome = outcome
     dispute.answer = answer
@@ -95,6 +103,30 @@ def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, no
     if not dispute.is_unreached:
         message = mark_disputable(message, rules.ANSWER, dispute.place_id)
         send_notification([dispute.person_id], message, "/letters/own", now)
+    if outcome == "upheld":
+        _pass_on_upheld(by, dispute, now)
+
+
+def _pass_on_upheld(by: Actor, dispute: OwnDispute, now: datetime) -> None:
+    """Tell the members and the auditor, without naming the person, and start the repair."""
+    place = db.session.get_one(Place, dispute.place_id)
+    record = queries.list_records(OwnDispute.id == dispute.id)[0]
+    holders = people_queries.holders(place.path, now)
+    message = build_message(_UPHELD, name=by.name, what=build_message(rules.KINDS[dispute.kind]))
+    overseers = {holder.person_id for holder in holders if holder.role in ("council_member", "auditor")}
+    url = record.letter.url if record.letter.topic else "/"
+    send_notification(overseers - {by.id}, message, url, now, at_once=True)
+    if dispute.kind == "seat" and "holding_id" in record.facts:
+        hookspecs.reinstate_seat(by, record.facts["holding_id"], record.facts["term_until"], now)
+    if repair := _REPAIRS.get(dispute.kind):
+        roles, page = repair
+        who = people_queries.names([dispute.person_id])[dispute.person_id]
+        flat = queries.find_last_flat(dispute.person_id) or ""
+        message = build_message(_TO_REPAIR, upheld=message, who=f"{who} {flat}".strip())
+        repairers = {holder.person_id for holder in holders if holder.role in roles}
+        send_notification(
+            repairers, message, page.format(place=place.code, topic=record.letter.topic), now, at_once=True
+        )
 
 
 def _list_examiners(dispute: OwnDispute, now: datetime, viewer: Actor | None = None) -> frozenset[int]:

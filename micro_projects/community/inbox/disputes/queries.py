@@ -14,7 +14,8 @@ from micro_projects.community.inbox.disputes import rules
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.appointments.queries import find_doubted
+from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
@@ -37,6 +38,12 @@ class OwnRecord:
     def outcome(self) -> str:
         """What its examiner found, in the reader's language; empty until then."""
         return _(rules.OUTCOMES[self.dispute.outcome]) if self.dispute and self.dispute.outcome else ""
+
+    @property
+    def examiner(self) -> str:
+        """The public name of whoever answered it."""
+        examiner_id = self.dispute and self.dispute.answered_by
+        return db.session.get_one(Person, examiner_id).public_name if examiner_id else ""
 
     @property
     def text(self) -> str:
@@ -71,6 +78,7 @@ def find_last_flat(person_id: int) -> str | None:
 def find_examiners(scope: Scope, dispute: OwnDispute) -> tuple[str, frozenset[int]]:
     """Return the examining role and its people. Whoever keeps the roll or the accounts could be behind any record."""
     excluded = {dispute.person_id, dispute.recorder_id}
+    excluded |= scope.load_once(_load_doubted)
     for keeper in ("worker", "admin"):
         excluded |= scope.find_holders(keeper, dispute.place_id)
     roles = rules.list_examining_roles(dispute.kind)
@@ -78,3 +86,7 @@ def find_examiners(scope: Scope, dispute: OwnDispute) -> tuple[str, frozenset[in
         if people := scope.find_people([role], dispute.place_id, excluding=excluded):
             return role, people
     return roles[0], frozenset()
+
+
+def _load_doubted(scope: Scope) -> set[int]:
+    return find_doubted(list(scope.actors), scope.now)

@@ -16,11 +16,11 @@ KINDS = {
     "roll": N_("被移出名册"),
 }
 ANSWER = "answer"
-"""Marks the notification of an answer, which reaches the same readers and cannot be disputed."""
+"""Marks an answer or a repair, which reaches the same readers and cannot be disputed."""
 ENDINGS = ("seat", "role", "roll")
 AFTER_SIGN_OUT = (*ENDINGS, "account", ANSWER)
 """What a phone is still told about somebody whom it no longer signs in."""
-OUTCOMES = {"stands": N_("记录属实"), "upheld": N_("记录不实")}
+OUTCOMES = {"stands": N_("反映的情况不属实，原记录无误"), "upheld": N_("反映的情况属实，原记录有误")}
 ANSWER_DAYS = 3
 SHOWN_FOR = timedelta(days=90)
 MOST_BY_LETTER = 5

@@ -23,6 +23,7 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
+from micro_projects.web.preview import publish
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
@@ -109,4 +110,5 @@ def answer_dispute(number: int) -> ResponseReturnValue:
         lambda at: actions.answer_dispute(get_actor(), dispute, form.outcome.data, form.answer.data, at),
         render_page,
         url_for("letters.answer_dispute", number=number),
+        within=publish,
     )

@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people import queries
+from micro_projects.community.people import hookspecs, queries
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.deaths.queries import find_undecided, list_remaining_terms, load_deceased
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.roll import blind_index, resident_rules
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.people.roll.removed_queries import find_removed_people
@@ -16,8 +17,11 @@ from micro_projects.community.people.sign_in.resident_actions import end_sign_in
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+_RESTORED = N_("您已重新列入名册，此前的登录随之结束。如本机未登录，请找回账号。")
 
 
 def restore_resident(by: Actor, place: Place, entry: RollEntry, now: datetime) -> None:
@@ -45,6 +49,8 @@ def reinstate_entry(by: Actor, entry: RollEntry, now: datetime) -> None:
     entry.has_clues = None
     if not list_remaining_terms(person_id, now):
         _end_access(person_id, now)
+        message = mark_disputable(build_message(_RESTORED), "answer", entry.place_id)
+        hookspecs.notify_people.emit([person_id], message, "/roll", now)
     audit_trail.write_audit_entry(
         by,
         "people.add_resident",

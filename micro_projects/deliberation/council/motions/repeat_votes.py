@@ -81,8 +81,8 @@ def list_due_repeats(place_id: int, now: datetime) -> list[AgendaDue]:
 def list_awaited_repeats(scope: Scope) -> list[AwaitedMotion]:
     """Return the subjects that need a new vote, so that the moderator is asked to call a session."""
     awaited = {}
-    for _motion, _item, subject in db.session.execute(*_select_awaiting_in(scope.place_ids)):
-        title = build_message(TITLE, title=subject.code)
+    for _motion, item, subject in db.session.execute(*_select_awaiting_in(scope.place_ids)):
+        title = build_message(TITLE, title=Sentence(item.title, json.loads(item.title_facts)))
         record = OpenRecord(
             subject.kind,
             subject.code,

@@ -128,9 +128,13 @@ def end_member(
     if why == "off_roll":
         entry = people_queries.entry_of(person_id)
         require(entry is None or entry.place_id != place.id, rules.NOT_OFF_ROLL)
+    holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
+    term = {"holding_id": holding.id, "term_until": str(holding.until_on or "")}  # in case it is untrue
     _end_term(by, place, person_id, on, why, now)
     reason = build_message(rules.LEFT[why])
-    message = build_message(_TELL_LEFT, name=by.name, day={"day": on.isoformat()}, reason=reason, alert=True)
+    message = build_message(
+        _TELL_LEFT, name=by.name, day={"day": on.isoformat()}, reason=reason, alert=True, **term
+    )
     notify_of_ending(by, person_id, message, "seat", place.id, now)
 
 

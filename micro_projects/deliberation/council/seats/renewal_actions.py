@@ -16,7 +16,12 @@ from micro_projects.deliberation.council.seats.change_records import close_vacan
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.web import slips
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+_TOO_LATE = N_("原席位已有人接任、已撤销或任期已满，不予恢复。")
 
 
 def replace_members(
@@ -86,3 +91,14 @@ def reinstate_member(
         by, place, member.person_id, seat, member.chosen, from_on, until_on, now, confirmed_by=by.id
     )
     return True
+
+
+def reinstate_after_dispute(by: Actor, holding_id: int, term_until: str, now: datetime) -> None:
+    """Give a seat back to a member whose departure an examiner found untrue, or warn that it is too late."""
+    former = db.session.get_one(RoleHolding, holding_id)
+    since = max(now.astimezone(ZONE).date(), former.until_on or date.min)
+    until_on = date.fromisoformat(term_until) if term_until else None
+    is_over = (until_on or date.max) <= since
+    is_back = former.person_id in queries.in_office(former.place_id, since, until_on)
+    if not is_back and (is_over or not reinstate_member(by, former, since, until_on, now)):
+        slips.warn(build_message(_TOO_LATE))
